@@ -159,6 +159,11 @@ public interface ControlPlane extends AutoCloseable {
         return CurrentImage.await(this, timeoutMs);
     }
 
+    /** The last offset of the metadata log that the active controller has committed by now. Fails if it does not say. */
+    default CompletionStage<Long> committedOffset() {
+        return CurrentImage.committedOffset(this);
+    }
+
     /** Decides what clients may do. Also for the handlers of the broker. */
     Authorizer authorizer();
 

@@ -1,7 +1,9 @@
 package io.highwater.controlplane;
 
 import java.io.IOException;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.common.internals.Topic;
@@ -26,22 +28,35 @@ final class CurrentImage {
         return node.image();
     }
 
+    static CompletionStage<Long> committedOffset(ControlPlane node) {
+        return describeQuorum(node).thenApply(response -> {
+            Errors.forCode(response.errorCode()).maybeThrow();
+            return highWatermarkIn(response).orElseThrow(Errors.NOT_CONTROLLER::exception) - 1;
+        });
+    }
+
     private static long highWatermark(ControlPlane node) throws IOException {
         DescribeQuorumResponseData response;
         try {
-            response = (DescribeQuorumResponseData)
-                    node.ask(DescribeQuorumRequest.singletonRequest(Topic.CLUSTER_METADATA_TOPIC_PARTITION))
-                            .toCompletableFuture()
-                            .join();
+            response = describeQuorum(node).toCompletableFuture().join();
         } catch (CompletionException e) {
             throw new IOException("no active controller answers: " + Errors.maybeUnwrapException(e), e);
         }
+        return highWatermarkIn(response)
+                .orElseThrow(() -> new IOException("the controller does not say what it has committed; DescribeQuorum"
+                        + " gives " + Errors.forCode(response.errorCode())));
+    }
+
+    private static CompletionStage<DescribeQuorumResponseData> describeQuorum(ControlPlane node) {
+        return node.ask(DescribeQuorumRequest.singletonRequest(Topic.CLUSTER_METADATA_TOPIC_PARTITION))
+                .thenApply(DescribeQuorumResponseData.class::cast);
+    }
+
+    private static OptionalLong highWatermarkIn(DescribeQuorumResponseData response) {
         return response.topics().stream()
                 .flatMap(topic -> topic.partitions().stream())
                 .filter(partition -> partition.errorCode() == Errors.NONE.code() && partition.highWatermark() >= 0)
                 .mapToLong(DescribeQuorumResponseData.PartitionData::highWatermark)
-                .max()
-                .orElseThrow(() -> new IOException("the controller does not say what it has committed; DescribeQuorum"
-                        + " gives " + Errors.forCode(response.errorCode())));
+                .max();
     }
 }

@@ -9,7 +9,8 @@ import java.util.Map;
  * @param nodeId this node
  * @param supported the levels that this node supports, by name
  * @param finalized the level of the cluster, by name; without those at level 0
- * @param finalizedEpoch the metadata offset that {@code finalized} comes from; -1 before the first metadata is known
+ * @param finalizedEpoch the last metadata offset that all parts of this node have applied, which other brokers
+ *     wait for; -1 before the first metadata is known
  */
 public record BrokerVersions(
         String clusterId,

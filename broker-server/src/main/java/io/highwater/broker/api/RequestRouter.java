@@ -153,6 +153,15 @@ public final class RequestRouter {
             this(bodyType, rule, handler, body -> false, null);
         }
 
+        Route<Q> inside(Wrapper wrapper) {
+            return new Route<>(
+                    bodyType,
+                    rule,
+                    (request, body) -> wrapper.handle(request, () -> handler.handle(request, body)),
+                    isForOther,
+                    other);
+        }
+
         boolean accepts(ApiRequest request, ApiSupport support) {
             // The handler of ApiVersions answers unknown versions in a version that all clients can read.
             return support.supports(request.api(), request.version()) || request.api() == ApiKeys.API_VERSIONS;
@@ -182,6 +191,12 @@ public final class RequestRouter {
                     : answer.compose(handled ->
                             Future.failedFuture(new UnanswerableException(rejection.error(), rejection.reason())));
         }
+    }
+
+    /** Calls a handler, and may delay its response or call it again. */
+    @FunctionalInterface
+    public interface Wrapper {
+        Future<@Nullable ApiMessage> handle(ApiRequest request, Supplier<Future<@Nullable ApiMessage>> handler);
     }
 
     /** Collects handlers. */
@@ -218,6 +233,15 @@ public final class RequestRouter {
             if (routes.put(api, new Route<>(bodyType, rule, handler)) != null) {
                 throw new IllegalStateException(api + " has two handlers");
             }
+            return this;
+        }
+
+        /** Puts a wrapper around the handler that an API has by now. It gets only requests that the access rule admits. */
+        public Builder around(ApiKeys api, Wrapper wrapper) {
+            routes.put(
+                    api,
+                    Objects.requireNonNull(routes.get(api), api + " has no handler")
+                            .inside(wrapper));
             return this;
         }
 

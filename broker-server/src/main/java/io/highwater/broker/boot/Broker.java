@@ -519,6 +519,7 @@ public final class Broker {
     }
 
     private static BrokerVersions versions(NodeIdentity identity, ControlPlane controlPlane) {
+        long applied = controlPlane.progress().applied();
         ClusterImage image = controlPlane.image();
         Map<String, FeatureRange> supported = new HashMap<>();
         SupportedFeatures.RANGES.forEach(
@@ -528,6 +529,6 @@ public final class Broker {
                 identity.nodeId(),
                 supported,
                 controlPlane.finalizedFeatures(image),
-                image.offset());
+                applied < 0 ? image.offset() : applied);
     }
 }

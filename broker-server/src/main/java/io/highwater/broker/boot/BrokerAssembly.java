@@ -3,6 +3,7 @@ package io.highwater.broker.boot;
 import io.highwater.broker.api.AbortSearches;
 import io.highwater.broker.api.RequestRouter;
 import io.highwater.broker.api.SecurityApi;
+import io.highwater.broker.api.cluster.ChangeVisibility;
 import io.highwater.broker.api.cluster.ClusterApis;
 import io.highwater.broker.api.cluster.ClusterServices;
 import io.highwater.broker.api.cluster.LeadersServing;
@@ -18,6 +19,7 @@ import io.highwater.broker.api.fetch.ReadReplicas;
 import io.highwater.broker.api.groups.GroupApi;
 import io.highwater.broker.api.groups.ShareGroupApis;
 import io.highwater.broker.api.groups.StateTopicCreation;
+import io.highwater.broker.api.groups.StateTopicWait;
 import io.highwater.broker.api.groups.StateTopics;
 import io.highwater.broker.api.groups.StopNotice;
 import io.highwater.broker.api.groups.StreamsGroupApis;
@@ -28,6 +30,7 @@ import io.highwater.broker.api.records.RecordsApis;
 import io.highwater.broker.api.telemetry.TelemetryApis;
 import io.highwater.broker.api.telemetry.store.TelemetryService;
 import io.highwater.broker.api.txn.TransactionApis;
+import io.highwater.broker.api.txn.TransactionEndWait;
 import io.highwater.broker.backup.BackupServices;
 import io.highwater.broker.backup.Backups;
 import io.highwater.broker.cluster.balance.BalanceApi;
@@ -67,6 +70,7 @@ import io.highwater.broker.partition.PartitionServices;
 import io.highwater.broker.partition.RemoteLogs;
 import io.highwater.broker.partition.RoleListener;
 import io.highwater.broker.peer.PeerConnector;
+import io.highwater.broker.peer.PeerRequest;
 import io.highwater.broker.peer.PeerRequests;
 import io.highwater.broker.replicas.ArrivingReplica;
 import io.highwater.broker.replicas.DirectoryView;
@@ -99,6 +103,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
@@ -334,7 +339,9 @@ final class BrokerAssembly {
         backups = new Backups(forBackups);
         steps.done("backups", backups::close);
         backups.addTo(node.metrics());
-        router = router(batchWorkers);
+        PeerRequests progress = peerRequests("metadata-offsets");
+        steps.done("questions about applied metadata", progress::close);
+        router = router(batchWorkers, progress);
         feed = new ImageDispatcher(
                 new DynamicConfigListener(config),
                 partitions,
@@ -483,7 +490,7 @@ final class BrokerAssembly {
         return markers;
     }
 
-    private RequestRouter router(BatchWorkers batchWorkers) {
+    private RequestRouter router(BatchWorkers batchWorkers, PeerRequests progress) {
         ControlPlane controlPlane = node.controlPlane();
         RequestRouter.Builder routes =
                 RequestRouter.builder(ListenerRole.BROKER).sendClientsAwayWhile(health::whyClientsMustLeave);
@@ -500,7 +507,8 @@ final class BrokerAssembly {
                         transactions,
                         verifier,
                         () -> config.current().getBoolean("transaction.partition.verification.enable")),
-                health::answer);
+                health::answer,
+                this::after);
         TransactionApis.addTo(routes, transactions, markers, controlPlane::image, this.stateTopics.groups()::create);
         routes.handle(ApiKeys.FETCH, FetchRequestData.class, new FetchAccess(), fetchHandler());
         PartitionAdmission admission = new PartitionAdmission(limits.limit(), controlPlane::image, config);
@@ -511,21 +519,25 @@ final class BrokerAssembly {
         if (remote instanceof TieredStorage tiered) {
             stateTopics.add(tiered.metadataTopic());
         }
-        TopicAutoCreation creation = new TopicAutoCreation(controlPlane, config, stateTopics, admission);
-        ClusterApis.addTo(
-                routes,
-                new ClusterServices(
-                        node.identity().clusterId(),
-                        config,
-                        controlPlane,
-                        leaders(),
-                        (delayMs, task) -> disk.after(delayMs, "a wait for a leader", task::run),
-                        node.network().longWork()),
-                creation,
-                admission);
+        ChangeVisibility visibility = new ChangeVisibility(
+                node.config().nodeId(),
+                controlPlane,
+                id -> progress.send(id, PeerRequest.appliedMetadataOffset()),
+                this::after);
+        TopicAutoCreation creation =
+                new TopicAutoCreation(controlPlane, config, stateTopics, admission, visibility, this::after);
+        ClusterServices cluster = new ClusterServices(
+                node.identity().clusterId(),
+                config,
+                controlPlane,
+                leaders(),
+                this::after,
+                node.network().longWork());
+        ClusterApis.addTo(routes, cluster, creation, admission);
         TelemetryApis.addTo(routes, telemetry);
         SecurityApi.addTo(routes, controlPlane, node.network().longWork());
         ConfigsApis.addTo(routes, node.configs(ListenerRole.BROKER));
+        visibility.addTo(routes);
         balanceApi.addTo(routes);
         backups.addTo(routes);
         GroupApi.addTo(
@@ -545,7 +557,18 @@ final class BrokerAssembly {
                 controlPlane::image,
                 creation,
                 node.config().getList("group.coordinator.rebalance.protocols").contains("streams"));
+        new StateTopicWait(cluster, this.stateTopics, visibility).addTo(routes);
+        new TransactionEndWait(transactions, this::after).addTo(routes);
         return routes.build(node.versions());
+    }
+
+    /** Not on the disk workers: a wait must end even if they hang. */
+    private void after(long delayMs, Runnable task) {
+        try {
+            node.vertx().setTimer(delayMs, timer -> task.run());
+        } catch (RejectedExecutionException stopped) {
+            // The connections of the waiting requests are closed.
+        }
     }
 
     private LeadersServing leaders() {

@@ -406,9 +406,18 @@ public final class LeaderSide {
      * are alive have done so, or with an error; never fails.
      */
     public Future<DeleteRecordsOutcome> deleteRecords(long beforeOffset, int timeoutMs) {
+        return delete(beforeOffset, timeoutMs, false);
+    }
+
+    /** As {@link #deleteRecords}, even if the topic is only compacted. For the test kit; no request can do this. */
+    public Future<DeleteRecordsOutcome> deleteRecordsOfAnyPolicy(long beforeOffset, int timeoutMs) {
+        return delete(beforeOffset, timeoutMs, true);
+    }
+
+    private Future<DeleteRecordsOutcome> delete(long beforeOffset, int timeoutMs, boolean ofAnyPolicy) {
         Promise<DeleteRecordsOutcome> answer = Promise.promise();
         lock.change((role, nowMs) -> {
-            Errors refusal = whyNoDelete(role, beforeOffset);
+            Errors refusal = whyNoDelete(role, beforeOffset, ofAnyPolicy);
             if (refusal != Errors.NONE) {
                 answer.complete(DeleteRecordsOutcome.refused(refusal));
                 return Completions.NOTHING;
@@ -423,13 +432,15 @@ public final class LeaderSide {
         return answer.future();
     }
 
-    private Errors whyNoDelete(ReplicaRole role, long beforeOffset) {
+    private Errors whyNoDelete(ReplicaRole role, long beforeOffset, boolean ofAnyPolicy) {
         Errors error = role.asLeader().admit(ACKS_LEADER);
         if (error != Errors.NONE) {
             return error;
         }
         LogSettings settings = log.settings();
-        if (settings.compaction().compact() && !settings.retention().delete()) {
+        if (!ofAnyPolicy
+                && settings.compaction().compact()
+                && !settings.retention().delete()) {
             return Errors.POLICY_VIOLATION;
         }
         PublishedState state = role.published();

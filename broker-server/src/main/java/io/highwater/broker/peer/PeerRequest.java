@@ -7,6 +7,8 @@ import java.util.function.Function;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
@@ -23,6 +25,7 @@ import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /**
@@ -106,6 +109,16 @@ public record PeerRequest<T>(ApiMessage body, Function<ApiMessage, T> reader) {
                 }
             }
             return found;
+        });
+    }
+
+    /** The last offset of the metadata log that a broker has applied. Kafka too gives that as the epoch of its features. */
+    public static PeerRequest<Long> appliedMetadataOffset() {
+        var body =
+                new ApiVersionsRequestData().setClientSoftwareName("highwater").setClientSoftwareVersion("0");
+        return of(body, ApiVersionsResponseData.class).map(response -> {
+            Errors.forCode(response.errorCode()).maybeThrow();
+            return response.finalizedFeaturesEpoch();
         });
     }
 

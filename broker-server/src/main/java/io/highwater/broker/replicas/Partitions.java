@@ -11,7 +11,6 @@ import io.highwater.broker.replicas.recovery.Recoveries;
 import io.highwater.broker.replicas.recovery.RecoveryServices;
 import io.highwater.broker.replicas.recovery.ReplicaHost;
 import io.highwater.broker.thread.Threads;
-import io.highwater.broker.time.Deadlines;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.ImageChange;
 import io.highwater.controlplane.ImageListener;
@@ -201,27 +200,11 @@ public final class Partitions implements ImageListener, AutoCloseable {
     }
 
     /**
-     * If the newest metadata make this broker the leader of the partition: completes when they are applied, at the latest
-     * after {@code maxWaitMs}. Otherwise null. Never fails.
+     * If the newest metadata make this broker the leader of the partition: completes when they are applied. Otherwise
+     * null.
      */
-    public @Nullable Future<Void> becomingLeader(@Nullable PartitionView view, long maxWaitMs) {
-        if (view == null || view.leader() != shared.partitions().nodeId()) {
-            return null;
-        }
-        Promise<Void> done = Promise.promise();
-        Deadlines deadlines = shared.partitions().deadlines();
-        Deadlines.Deadline limit = new Deadlines.Deadline() {
-            @Override
-            protected void onPassed() {
-                done.tryComplete();
-            }
-        };
-        deadlines.set(limit, maxWaitMs);
-        applied().onComplete(ended -> {
-            deadlines.cancel(limit);
-            done.tryComplete();
-        });
-        return done.future();
+    public @Nullable Future<Void> becomingLeader(@Nullable PartitionView view) {
+        return view == null || view.leader() != shared.partitions().nodeId() ? null : applied();
     }
 
     @Override

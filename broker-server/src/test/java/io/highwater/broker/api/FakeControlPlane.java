@@ -53,6 +53,9 @@ public final class FakeControlPlane implements ControlPlane {
     /** The partitions that were handed over, in order. */
     public final List<Integer> held = new ArrayList<>();
 
+    /** What the controller says that it has committed. */
+    public CompletableFuture<Long> committed = CompletableFuture.completedFuture(-1L);
+
     /** Starts with that image. */
     public FakeControlPlane(ClusterImage image) {
         this.image = image;
@@ -78,6 +81,11 @@ public final class FakeControlPlane implements ControlPlane {
     @Override
     public CompletionStage<ApiMessage> ask(ApiMessage request) {
         return answer;
+    }
+
+    @Override
+    public CompletionStage<Long> committedOffset() {
+        return committed;
     }
 
     @Override

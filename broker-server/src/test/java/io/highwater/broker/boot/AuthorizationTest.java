@@ -117,7 +117,8 @@ class AuthorizationTest {
         request.topics()
                 .add(new CreatableTopic().setName(name).setNumPartitions(1).setReplicationFactor((short) 1));
         CreateTopicsResponseData created = (CreateTopicsResponseData) ask(request);
-        return Map.entry(name, created.topics().find(name).topicId());
+        return Map.entry(
+                name, NewLeaders.awaitOn(broker, created.topics().find(name).topicId()));
     }
 
     @AfterAll

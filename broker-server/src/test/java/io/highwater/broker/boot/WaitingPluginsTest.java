@@ -179,9 +179,11 @@ class WaitingPluginsTest {
     }
 
     private static Uuid create(String topic) throws Exception {
-        return admin.createTopics(List.of(new NewTopic(topic, 1, (short) 1)))
-                .topicId(topic)
-                .get();
+        return NewLeaders.awaitOn(
+                broker,
+                admin.createTopics(List.of(new NewTopic(topic, 1, (short) 1)))
+                        .topicId(topic)
+                        .get());
     }
 
     private static ApiMessage ask(String listener, ApiMessage request, int version) throws IOException {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.highwater.broker.boot.Broker;
+import io.highwater.broker.boot.NewLeaders;
 import io.highwater.broker.boot.StartChecks;
 import io.highwater.broker.boot.StartRefusedException;
 import io.highwater.broker.boot.StopRequest;
@@ -197,10 +198,10 @@ class DoctorTest {
                 Map.of("bootstrap.servers", "127.0.0.1:" + first.ports().get("OUT")));
         try {
             Map<String, String> tiered = Map.of("remote.storage.enable", "true");
-            create(admin, "history", tiered);
-            create(admin, "replaced", tiered);
+            create(first, admin, "history", tiered);
+            create(first, admin, "replaced", tiered);
             admin.deleteTopics(List.of("replaced")).all().get(1, TimeUnit.MINUTES);
-            create(admin, "replaced", Map.of());
+            create(first, admin, "replaced", Map.of());
         } finally {
             admin.close(Duration.ZERO);
             first.stop();
@@ -224,10 +225,13 @@ class DoctorTest {
         }
     }
 
-    private static void create(Admin admin, String topic, Map<String, String> settings) throws Exception {
-        admin.createTopics(List.of(new NewTopic(topic, 1, (short) 1).configs(settings)))
-                .all()
-                .get(1, TimeUnit.MINUTES);
+    private static void create(Broker broker, Admin admin, String topic, Map<String, String> settings)
+            throws Exception {
+        NewLeaders.awaitOn(
+                broker,
+                admin.createTopics(List.of(new NewTopic(topic, 1, (short) 1).configs(settings)))
+                        .topicId(topic)
+                        .get(1, TimeUnit.MINUTES));
     }
 
     private static void assertStartSays(BrokerConfig config, String sentence) {

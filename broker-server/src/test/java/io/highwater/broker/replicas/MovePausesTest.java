@@ -7,6 +7,7 @@ import io.highwater.broker.api.AbortSearches;
 import io.highwater.broker.api.LongWork;
 import io.highwater.broker.api.RequestRouter;
 import io.highwater.broker.api.Requests;
+import io.highwater.broker.api.SteppedDelays;
 import io.highwater.broker.api.fetch.FetchHandler;
 import io.highwater.broker.api.fetch.FetchServices;
 import io.highwater.broker.api.fetch.FetchSessions;
@@ -88,7 +89,8 @@ class MovePausesTest {
                 null,
                 new StateLimit(1, () -> 0),
                 new RecordsApis.TransactionServices(null, null, () -> true),
-                () -> HealthAnswer.WELL);
+                () -> HealthAnswer.WELL,
+                new SteppedDelays());
         FetchServices fetches = new FetchServices(
                 node.partitions,
                 node::image,

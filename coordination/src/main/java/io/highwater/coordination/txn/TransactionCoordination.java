@@ -271,9 +271,13 @@ public final class TransactionCoordination extends ShardCoordinator<TransactionS
      * client ask again.
      */
     private CompletableFuture<Void> whenEnded(String id) {
+        return whenEnded(id, MAX_WAIT_FOR_END_MS);
+    }
+
+    /** Completes when the decided transaction of an id has ended, at the latest after {@code maxMs}. Never fails. */
+    public CompletableFuture<Void> whenEnded(String id, long maxMs) {
         return this.<MarkerSender>read("AwaitEnd", id, TransactionShard::markers)
-                .thenCompose(markers ->
-                        markers.ended(id).copy().completeOnTimeout(null, MAX_WAIT_FOR_END_MS, TimeUnit.MILLISECONDS))
+                .thenCompose(markers -> markers.ended(id).copy().completeOnTimeout(null, maxMs, TimeUnit.MILLISECONDS))
                 .exceptionally(failure -> null);
     }
 

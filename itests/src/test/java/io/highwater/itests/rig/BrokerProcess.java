@@ -6,6 +6,8 @@ import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.TopicPartition;
 
 /** A cluster of one node, which Highwater and Kafka can run in turns. */
 public final class BrokerProcess extends ProcessCluster {
@@ -47,6 +49,10 @@ public final class BrokerProcess extends ProcessCluster {
     public void createTopic(String name, Map<String, String> configs) {
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", address()))) {
             admin.createTopics(List.of(new NewTopic(name, 1, (short) 1).configs(configs)))
+                    .all()
+                    .get();
+            // On a slow machine, the answer comes before the log is open.
+            admin.listOffsets(Map.of(new TopicPartition(name, 0), OffsetSpec.latest()))
                     .all()
                     .get();
         } catch (InterruptedException | ExecutionException e) {

@@ -1,5 +1,6 @@
 package io.highwater.broker.api.cluster;
 
+import io.highwater.broker.api.Delays;
 import io.highwater.broker.api.LongWork;
 import io.highwater.broker.config.LiveConfig;
 import io.highwater.controlplane.ControlPlane;

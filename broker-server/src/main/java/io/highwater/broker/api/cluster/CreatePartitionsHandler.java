@@ -15,8 +15,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds partitions to topics. The controller does that; the response waits until the new leaders accept records, at most
- * for the request's timeout. All versions are alike. Does not wait with {@code validateOnly}.
+ * Adds partitions to topics. The controller does that; the response waits until the new leaders accept records, as long
+ * as {@link LeaderWait} allows. All versions are alike. Does not wait with {@code validateOnly}.
  */
 final class CreatePartitionsHandler implements ApiHandler<CreatePartitionsRequestData> {
     private final Forwarding forwarding;
@@ -31,7 +31,7 @@ final class CreatePartitionsHandler implements ApiHandler<CreatePartitionsReques
     public Future<@Nullable ApiMessage> handle(ApiRequest request, CreatePartitionsRequestData body) {
         return forwarding.forward(request, body).compose(answer -> {
             List<Changed> grown = body.validateOnly() ? List.of() : grown(body, answer);
-            return leaderWait.until(grown, body.timeoutMs()).map(nothing -> answer);
+            return leaderWait.until(request, grown).map(nothing -> answer);
         });
     }
 

@@ -12,8 +12,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates topics. The controller does that; the response waits until the leaders accept records, at most for the
- * request's timeout. All versions are alike. Does not wait with {@code validateOnly}.
+ * Creates topics. The controller does that; the response waits until the leaders accept records, as long as
+ * {@link LeaderWait} allows. All versions are alike. Does not wait with {@code validateOnly}.
  */
 final class CreateTopicsHandler implements ApiHandler<CreateTopicsRequestData> {
     private final Forwarding forwarding;
@@ -28,7 +28,7 @@ final class CreateTopicsHandler implements ApiHandler<CreateTopicsRequestData> {
     public Future<@Nullable ApiMessage> handle(ApiRequest request, CreateTopicsRequestData body) {
         return forwarding.forward(request, body).compose(answer -> {
             List<Changed> created = body.validateOnly() ? List.of() : created(answer);
-            return leaderWait.until(created, body.timeoutMs()).map(nothing -> answer);
+            return leaderWait.until(request, created).map(nothing -> answer);
         });
     }
 

@@ -1,45 +1,39 @@
 package io.highwater.broker.api.cluster;
 
+import io.highwater.broker.api.ApiRequest;
+import io.highwater.broker.api.RetryWait;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.controlplane.TopicView;
 import io.vertx.core.Future;
-import io.vertx.core.Promise;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.utils.internals.ExponentialBackoff;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Waits until the leaders of new partitions accept records. Kafka answers as soon as the controller has elected them.
  * An idempotent producer that writes too early is refused, and may retry for a long time.
  *
- * <p>Waits only for leaders on this broker. A leader on another broker counts as ready when it is in the metadata. Any
- * thread.
+ * <p>Waits only for leaders on this broker. A leader on another broker counts as ready when it is in the metadata. The
+ * limits are those of {@link RetryWait}. Any thread.
  */
-final class LeaderWait {
-    private static final ExponentialBackoff BACKOFF = new ExponentialBackoff(1, 2, 50, 0);
-
+public final class LeaderWait {
     private final int nodeId;
     private final Supplier<ClusterImage> image;
     private final LeadersServing leaders;
-    private final Delays delays;
+    private final RetryWait forLeaders;
+    private final RetryWait forAnyBroker;
 
-    /** The maximum wait, whatever the client's timeout. */
-    private final long longestWaitMs;
-
-    LeaderWait(ClusterServices services) {
+    public LeaderWait(ClusterServices services) {
         this.nodeId = services.config().current().nodeId();
         this.image = services.controlPlane()::image;
         this.leaders = services.leaders();
-        this.delays = services.delays();
-        this.longestWaitMs = services.config().current().getInt("request.timeout.ms");
+        this.forLeaders = new RetryWait(services.delays());
+        this.forAnyBroker = new RetryWait(services.delays());
     }
 
     /**
@@ -63,14 +57,12 @@ final class LeaderWait {
      *
      * @return completes when they do, or after the timeout; never fails
      */
-    Future<Void> until(List<Changed> topics, long timeoutMs) {
+    Future<Void> until(ApiRequest request, List<Changed> topics) {
         Set<Changed> seen = new HashSet<>(); // used by one task after the other
-        return until(
-                () -> {
-                    ClusterImage now = image.get();
-                    return topics.stream().allMatch(topic -> serves(topic, now, seen));
-                },
-                timeoutMs);
+        return forLeaders.untilTrue(request, () -> {
+            ClusterImage now = image.get();
+            return topics.stream().allMatch(topic -> serves(topic, now, seen));
+        });
     }
 
     /**
@@ -78,38 +70,20 @@ final class LeaderWait {
      *
      * @return completes when they serve or when the time has passed, never fails
      */
-    Future<Void> untilServing(Collection<String> topics, long timeoutMs) {
-        return until(
-                () -> {
-                    ClusterImage now = image.get();
-                    return topics.stream().map(now::topic).allMatch(topic -> topic == null || serves(topic));
-                },
-                timeoutMs);
+    public Future<Void> untilServing(ApiRequest request, Collection<String> topics) {
+        return forLeaders.untilTrue(request, () -> {
+            ClusterImage now = image.get();
+            return topics.stream().map(now::topic).allMatch(topic -> topic == null || serves(topic));
+        });
     }
 
     /** Completes when any broker is unfenced or the time has passed, never fails. */
-    Future<Void> untilAnyBroker(long timeoutMs) {
-        return until(this::hasBroker, timeoutMs);
+    Future<Void> untilAnyBroker(ApiRequest request) {
+        return forAnyBroker.untilTrue(request, this::hasBroker);
     }
 
     boolean hasBroker() {
         return image.get().brokers().stream().anyMatch(broker -> !broker.fenced());
-    }
-
-    private Future<Void> until(BooleanSupplier isServing, long timeoutMs) {
-        Promise<Void> done = Promise.promise();
-        long waitMs = Math.min(timeoutMs, longestWaitMs);
-        look(isServing, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(waitMs), 0, done);
-        return done.future();
-    }
-
-    private void look(BooleanSupplier isServing, long deadlineNanos, int looks, Promise<Void> done) {
-        long leftMs = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
-        if (isServing.getAsBoolean() || leftMs <= 0) {
-            done.complete();
-            return;
-        }
-        delays.after(Math.min(BACKOFF.backoff(looks), leftMs), () -> look(isServing, deadlineNanos, looks + 1, done));
     }
 
     /** The topic has been deleted meanwhile. */

@@ -3,6 +3,7 @@ package io.highwater.broker.api.cluster;
 import io.highwater.broker.api.ApiHandler;
 import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.api.LongWork;
+import io.highwater.broker.api.RetryWait;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.controlplane.TopicView;
@@ -18,7 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Supplier;
+import java.util.function.Consumer;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
@@ -38,10 +39,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Returns brokers, topics and the leaders of partitions. If a topic does not exist and can be created automatically,
- * the controller is asked to create it, and the client gets UNKNOWN_TOPIC_OR_PARTITION, so that it asks again. A leader
- * on this broker is only named when it accepts records. Otherwise an idempotent producer could be stuck: its first
- * batch is refused, and its second one is not. So the response for a new topic waits until its leaders here are ready,
- * at most {@link #LONGEST_WAIT_MS}. A response for all or very many topics does not. Each waits as long for a first unfenced broker, because librdkafka is slow to ask again after a response without any.
+ * the response waits for its creation. If that fails or takes too long, the client gets UNKNOWN_TOPIC_OR_PARTITION, and
+ * asks again. A leader on this broker is only named when it accepts records. Otherwise an idempotent producer could be
+ * stuck: its first batch is refused, and its second one is not. So the response for a new topic also waits until its
+ * leaders here are ready. A response for all or very many topics waits for neither. Each waits for a first unfenced
+ * broker, because librdkafka is slow to ask again after a response without any. {@link RetryWait} limits all this.
  *
  * <p>A client that may not describe a topic does not learn whether it exists.
  *
@@ -51,10 +53,6 @@ import org.jspecify.annotations.Nullable;
  * be requested by id.
  */
 final class MetadataHandler implements ApiHandler<MetadataRequestData> {
-    /**
-     * The maximum wait for leaders. Afterwards partitions whose leaders are not ready are returned without a leader.
-     */
-    static final long LONGEST_WAIT_MS = 5_000;
 
     /** For more topics or partitions, {@link LongWork} creates the response. */
     private static final int FEW = 500;
@@ -91,29 +89,53 @@ final class MetadataHandler implements ApiHandler<MetadataRequestData> {
                     .data());
         }
         return leaderWait.hasBroker()
-                ? whenServing(request, body)
-                : after(leaderWait.untilAnyBroker(LONGEST_WAIT_MS), request, () -> whenServing(request, body))
-                        .compose(response -> response);
+                ? whenCreated(request, body)
+                : RetryWait.then(leaderWait.untilAnyBroker(request), request, () -> whenCreated(request, body));
     }
 
-    private static <T> Future<T> after(Future<Void> wait, ApiRequest request, Supplier<T> next) {
-        return Future.fromCompletionStage(
-                wait.toCompletionStage().thenApplyAsync(nothing -> next.get(), request.authorizerThreads()));
+    private Future<@Nullable ApiMessage> whenCreated(ApiRequest request, MetadataRequestData body) {
+        if (wantsAll(request.version(), body) || body.topics().size() > FEW) {
+            return respond(request, body, Map.of());
+        }
+        List<Future<Void>> creations = new ArrayList<>();
+        Map<String, Errors> ifMissing = errorsOf(toCreate(request, body), true, request, creations::add);
+        return creations.isEmpty()
+                ? whenServing(request, body, ifMissing)
+                : RetryWait.then(
+                        autoCreation.await(request, creations), request, () -> whenServing(request, body, ifMissing));
     }
 
-    private Future<@Nullable ApiMessage> whenServing(ApiRequest request, MetadataRequestData body) {
-        boolean mayWait = !wantsAll(request.version(), body) && body.topics().size() <= FEW;
-        List<String> opening = mayWait ? opening(request, body.topics()) : List.of();
+    private List<String> toCreate(ApiRequest request, MetadataRequestData body) {
+        if (!mayCreate(body) || !body.topics().stream().allMatch(asked -> ClusterImage.isByName(asked.topicId()))) {
+            return List.of();
+        }
+        ClusterImage image = services.controlPlane().image();
+        return body.topics().stream()
+                .map(MetadataRequestTopic::name)
+                .filter(name -> name != null && image.topic(name) == null && request.wouldAllow(describe(name)))
+                .distinct()
+                .toList();
+    }
+
+    private boolean mayCreate(MetadataRequestData body) {
+        return body.allowAutoTopicCreation() && services.config().current().getBoolean("auto.create.topics.enable");
+    }
+
+    /** @param ifMissing the errors for topics that this request has tried to create */
+    private Future<@Nullable ApiMessage> whenServing(
+            ApiRequest request, MetadataRequestData body, Map<String, Errors> ifMissing) {
+        List<String> opening = opening(request, body.topics());
         return opening.isEmpty()
-                ? respond(request, body)
-                : after(leaderWait.untilServing(opening, LONGEST_WAIT_MS), request, () -> respond(request, body))
-                        .compose(response -> response);
+                ? respond(request, body, ifMissing)
+                : RetryWait.then(
+                        leaderWait.untilServing(request, opening), request, () -> respond(request, body, ifMissing));
     }
 
-    private Future<@Nullable ApiMessage> respond(ApiRequest request, MetadataRequestData body) {
+    private Future<@Nullable ApiMessage> respond(
+            ApiRequest request, MetadataRequestData body, Map<String, Errors> ifMissing) {
         return isLarge(request.version(), body)
-                ? services.longWork().make(request, () -> answer(request, body))
-                : Future.succeededFuture(answer(request, body));
+                ? services.longWork().make(request, () -> answer(request, body, ifMissing))
+                : Future.succeededFuture(answer(request, body, ifMissing));
     }
 
     private boolean isLarge(short version, MetadataRequestData body) {
@@ -160,7 +182,7 @@ final class MetadataHandler implements ApiHandler<MetadataRequestData> {
         return Optional.empty();
     }
 
-    private MetadataResponseData answer(ApiRequest request, MetadataRequestData body) {
+    private MetadataResponseData answer(ApiRequest request, MetadataRequestData body, Map<String, Errors> ifMissing) {
         short version = request.version();
         ClusterImage image = services.controlPlane().image();
         ReachableReplicas reachable =
@@ -180,7 +202,7 @@ final class MetadataHandler implements ApiHandler<MetadataRequestData> {
                 }
             }
         } else {
-            addNamed(answer, request, body, reachable);
+            addNamed(answer, request, body, reachable, ifMissing);
         }
         if (version >= OPERATIONS_FROM && body.includeTopicAuthorizedOperations()) {
             answer.topics().stream()
@@ -198,7 +220,11 @@ final class MetadataHandler implements ApiHandler<MetadataRequestData> {
     }
 
     private void addNamed(
-            MetadataResponseData answer, ApiRequest request, MetadataRequestData body, ReachableReplicas reachable) {
+            MetadataResponseData answer,
+            ApiRequest request,
+            MetadataRequestData body,
+            ReachableReplicas reachable,
+            Map<String, Errors> ifMissing) {
         Set<Uuid> ids = new LinkedHashSet<>();
         Set<String> names = new LinkedHashSet<>(2 * body.topics().size());
         for (MetadataRequestTopic asked : body.topics()) {
@@ -214,27 +240,29 @@ final class MetadataHandler implements ApiHandler<MetadataRequestData> {
             return;
         }
         List<String> missing = new ArrayList<>();
+        Map<String, Errors> errors = new TreeMap<>();
         for (String name : names) {
             TopicView topic = reachable.image().topic(name);
             if (!request.allows(describe(name))) {
                 answer.topics().add(refused().setName(name));
+            } else if (topic == null && ifMissing.containsKey(name)) {
+                errors.put(name, ifMissing.get(name));
             } else if (topic == null) {
                 missing.add(name);
             } else {
                 answer.topics().add(topic(topic, reachable, request.version()));
             }
         }
-        boolean create =
-                body.allowAutoTopicCreation() && services.config().current().getBoolean("auto.create.topics.enable");
-        errorsOf(missing, create, request)
-                .forEach((name, error) -> answer.topics()
-                        .add(new MetadataResponseTopic()
-                                .setErrorCode(error.code())
-                                .setName(name)
-                                .setIsInternal(Topic.isInternal(name))));
+        errors.putAll(errorsOf(missing, mayCreate(body), request, creation -> {}));
+        errors.forEach((name, error) -> answer.topics()
+                .add(new MetadataResponseTopic()
+                        .setErrorCode(error.code())
+                        .setName(name)
+                        .setIsInternal(Topic.isInternal(name))));
     }
 
-    private Map<String, Errors> errorsOf(Collection<String> missing, boolean create, ApiRequest request) {
+    private Map<String, Errors> errorsOf(
+            Collection<String> missing, boolean create, ApiRequest request, Consumer<Future<Void>> onCreation) {
         if (missing.isEmpty()) {
             return Map.of();
         }
@@ -249,7 +277,7 @@ final class MetadataHandler implements ApiHandler<MetadataRequestData> {
                     errors.put(name, Errors.TOPIC_AUTHORIZATION_FAILED);
                 }
             }
-            errors.putAll(autoCreation.start(allowed, request.caller()));
+            errors.putAll(autoCreation.start(allowed, request, onCreation));
             return errors;
         }
         missing.forEach(name -> errors.put(

@@ -1,18 +1,25 @@
 package io.highwater.broker.api.cluster;
 
+import io.highwater.broker.api.ApiRequest;
+import io.highwater.broker.api.Delays;
+import io.highwater.broker.api.RetryWait;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.LiveConfig;
 import io.highwater.broker.limits.StateLimit;
 import io.highwater.controlplane.ControlPlane;
 import io.highwater.controlplane.access.Caller;
 import io.highwater.coordination.runtime.StateTopicSettings;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
@@ -28,26 +35,40 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates topics automatically when clients use them. Asks the controller once for each topic, and does not wait for
- * the response. Any thread.
+ * Creates topics automatically when clients use them. Asks the controller once for each topic. All requests for
+ * that topic share one wait, so a controller that does not answer delays only the first ones. Any thread.
  */
 public final class TopicAutoCreation {
     private static final Logger LOG = LoggerFactory.getLogger(TopicAutoCreation.class);
     private static final short CREATE_TOPICS_VERSION = 7;
     private static final int AS_THE_CONTROLLER_HAS_IT = -1;
+    private static final int MAX_REFUSED = 1_000;
 
     private final ControlPlane controlPlane;
     private final LiveConfig config;
     private final List<StateTopicSettings> stateTopics;
     private final PartitionAdmission admission;
-    private final Set<String> underWay = ConcurrentHashMap.newKeySet();
+    private final ChangeVisibility visibility;
+    private final RetryWait forController;
+    private final RetryWait forCreations;
+
+    /** Until the controller answers. Each future completes when requests stop waiting for that topic. */
+    private final Map<String, Future<Void>> underWay = new ConcurrentHashMap<>();
+
+    /** Topics whose last creation failed. No request waits for the next attempt. Emptied when it is full. */
+    private final Set<String> refused = ConcurrentHashMap.newKeySet();
 
     /** Creates through this control plane, with what the configuration and the coordinators say about new topics. */
     public TopicAutoCreation(
             ControlPlane controlPlane,
             LiveConfig config,
             List<StateTopicSettings> stateTopics,
-            PartitionAdmission admission) {
+            PartitionAdmission admission,
+            ChangeVisibility visibility,
+            Delays delays) {
+        this.visibility = visibility;
+        this.forController = new RetryWait(delays);
+        this.forCreations = new RetryWait(delays);
         this.admission = admission;
         this.controlPlane = controlPlane;
         this.config = config;
@@ -58,11 +79,12 @@ public final class TopicAutoCreation {
      * Starts to create topics, unless they are being created already.
      *
      * @param names of topics that do not exist
-     * @param caller the client
+     * @param onCreation gets what is worth an {@link #await}
      * @return the error for each topic: INVALID_TOPIC_EXCEPTION, POLICY_VIOLATION if there is no room, or
      *     UNKNOWN_TOPIC_OR_PARTITION, after which clients ask again
      */
-    public Map<String, Errors> start(Collection<String> names, Caller caller) {
+    Map<String, Errors> start(Collection<String> names, ApiRequest request, Consumer<Future<Void>> onCreation) {
+        Promise<Void> visible = Promise.promise();
         Map<String, Errors> toTell = new TreeMap<>();
         CreateTopicsRequestData.CreatableTopicCollection toCreate =
                 new CreateTopicsRequestData.CreatableTopicCollection();
@@ -72,14 +94,32 @@ public final class TopicAutoCreation {
                 continue;
             }
             toTell.put(name, Errors.UNKNOWN_TOPIC_OR_PARTITION);
-            if (underWay.add(name)) {
+            Future<Void> earlier = underWay.putIfAbsent(name, visible.future());
+            if (earlier == null) {
                 toCreate.add(newTopic(name, config.current()));
             }
+            if (!refused.contains(name)) {
+                onCreation.accept(earlier == null ? visible.future() : earlier);
+            }
         }
-        if (!admit(toCreate, caller, (name, cause) -> {})) {
+        Future<Boolean> created = admit(toCreate, request.caller(), (name, cause) -> {});
+        if (created == null) {
             toCreate.forEach(topic -> toTell.put(topic.name(), StateLimit.ERROR));
+            visible.complete();
+        } else {
+            forController
+                    .until(request, created)
+                    .compose(ended -> created.succeeded() && created.result()
+                            ? visibility.await(request)
+                            : Future.<Void>succeededFuture())
+                    .onComplete(visible);
         }
         return toTell;
+    }
+
+    /** Waits until all brokers show the new topics, or their creation has failed. Never fails. */
+    Future<Void> await(ApiRequest request, List<Future<Void>> creations) {
+        return forCreations.until(request, Future.join(creations));
     }
 
     /**
@@ -90,31 +130,30 @@ public final class TopicAutoCreation {
     public void start(List<CreatableTopic> topics, Caller caller, BiConsumer<String, String> onFailure) {
         var toCreate = new CreateTopicsRequestData.CreatableTopicCollection();
         for (CreatableTopic topic : topics) {
-            if (underWay.add(topic.name())) {
+            if (underWay.putIfAbsent(topic.name(), Future.succeededFuture()) == null) {
                 toCreate.add(topic.duplicate());
             }
         }
         var unused = admit(toCreate, caller, onFailure);
     }
 
-    /** Asks the controller; false if there is no room for the partitions. */
-    private boolean admit(
+    /** Asks the controller, and tells whether any of the topics exists then. Null if there is no room for them. */
+    private @Nullable Future<Boolean> admit(
             CreateTopicsRequestData.CreatableTopicCollection toCreate,
             Caller caller,
             BiConsumer<String, String> onFailure) {
         if (toCreate.isEmpty()) {
-            return true;
+            return Future.succeededFuture(false);
         }
         long partitions = admission.added(toCreate);
         if (admission.reserve(partitions)) {
-            ask(toCreate, partitions, caller, onFailure);
-            return true;
+            return ask(toCreate, partitions, caller, onFailure);
         }
         for (CreatableTopic topic : toCreate) {
             onFailure.accept(topic.name(), admission.refuse());
             underWay.remove(topic.name());
         }
-        return false;
+        return null;
     }
 
     /** Whether Kafka allows a topic of that name. */
@@ -127,7 +166,7 @@ public final class TopicAutoCreation {
         }
     }
 
-    private void ask(
+    private Future<Boolean> ask(
             CreateTopicsRequestData.CreatableTopicCollection topics,
             long reservedPartitions,
             Caller caller,
@@ -137,12 +176,23 @@ public final class TopicAutoCreation {
                 .setTimeoutMs(config.current().getInt("request.timeout.ms"));
         Set<String> names = Set.copyOf(topics.stream().map(CreatableTopic::name).toList());
         LOG.info("creating topics that are used but do not exist: {}", names);
-        var unused = controlPlane
+        return Future.fromCompletionStage(controlPlane
                 .forward(new RequestHeader(ApiKeys.CREATE_TOPICS, CREATE_TOPICS_VERSION, "", 0), request, caller)
-                .whenComplete((answer, failure) -> {
+                .handle((answer, failure) -> {
                     admission.release(reservedPartitions);
-                    finished(names, answer, failure, onFailure);
-                });
+                    Set<String> failed = new HashSet<>();
+                    finished(names, answer, failure, onFailure.andThen((name, cause) -> failed.add(name)));
+                    remember(names, failed);
+                    return failed.size() < names.size();
+                }));
+    }
+
+    private void remember(Set<String> asked, Set<String> failed) {
+        refused.removeAll(asked);
+        if (refused.size() + failed.size() > MAX_REFUSED) {
+            refused.clear();
+        }
+        failed.stream().limit(MAX_REFUSED).forEach(refused::add);
     }
 
     private void finished(
@@ -150,7 +200,7 @@ public final class TopicAutoCreation {
             @Nullable ApiMessage answer,
             @Nullable Throwable failure,
             BiConsumer<String, String> onFailure) {
-        underWay.removeAll(names);
+        names.forEach(underWay::remove);
         if (failure != null) {
             LOG.warn("could not create the topics {}: {}", names, failure.toString());
             names.forEach(name -> onFailure.accept(name, failure.toString()));

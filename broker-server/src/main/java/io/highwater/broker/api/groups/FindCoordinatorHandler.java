@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Tells which broker coordinates a group, a transactional id or a share partition: the one that leads its partition of the state topic.
  * Never waits: while the topic is being created, or the partition has no leader, the client is told
- * COORDINATOR_NOT_AVAILABLE and asks again.
+ * COORDINATOR_NOT_AVAILABLE and asks again. {@link StateTopicWait} saves it that in the first case.
  *
  * <p>Up to v3 one key and one answer at the top level with a message even without an error, from v4 any number of keys.
  */

@@ -31,6 +31,7 @@ public final class StateTopicCreation {
     private final AtomicBoolean asking = new AtomicBoolean();
     private volatile @Nullable String lastRefusal;
     private volatile long answeredAtNanos;
+    private volatile boolean wasAsked;
 
     /** @param controller answers what this broker asks for itself */
     public StateTopicCreation(
@@ -44,6 +45,11 @@ public final class StateTopicCreation {
 
     String topic() {
         return settings.get().name();
+    }
+
+    /** Whether the controller was asked for the topic, and has not refused it. */
+    boolean isExpected() {
+        return wasAsked && lastRefusal == null;
     }
 
     /** Why the last attempt failed, for the client that waits for it; null if it did not. */
@@ -65,6 +71,7 @@ public final class StateTopicCreation {
 
     /** Asks for the topic, unless that is under way. Does not wait. */
     public void create() {
+        wasAsked = true;
         if (!asking.compareAndSet(false, true)) {
             return;
         }

@@ -2,6 +2,8 @@ package io.highwater.broker.api.records;
 
 import io.highwater.broker.api.ApiHandler;
 import io.highwater.broker.api.ApiRequest;
+import io.highwater.broker.api.Delays;
+import io.highwater.broker.api.RetryWait;
 import io.highwater.broker.api.UnanswerableException;
 import io.highwater.broker.limits.StateLimit;
 import io.highwater.broker.partition.AppendOutcome;
@@ -47,9 +49,6 @@ final class ProduceHandler implements ApiHandler<ProduceRequestData> {
     /** More than this of one request is not checked on an event loop: a millisecond or two. */
     static final int CHECKED_ON_LOOP_BYTES = 1 << 20;
 
-    /** For so long at most, a broker that is about to lead a partition holds back NOT_LEADER_OR_FOLLOWER. */
-    private static final int MAX_LEADER_WAIT_MS = 2_000;
-
     private static final int TOPIC_IDS_FROM = 13;
     private static final int ZSTD_FROM = 7;
     private static final String ADMIN_CLIENT_ID = "__admin_client";
@@ -59,6 +58,7 @@ final class ProduceHandler implements ApiHandler<ProduceRequestData> {
     private final Executor workers;
     private final TransactionCheck transactions;
     private final ProducerAdmission admission;
+    private final RetryWait forLeaders;
     private final RefusedBatches refusedBatches = new RefusedBatches();
 
     /**
@@ -72,7 +72,9 @@ final class ProduceHandler implements ApiHandler<ProduceRequestData> {
             Supplier<ClusterImage> image,
             Executor workers,
             TransactionCheck transactions,
-            ProducerAdmission admission) {
+            ProducerAdmission admission,
+            Delays delays) {
+        this.forLeaders = new RetryWait(delays);
         this.admission = admission;
         this.transactions = transactions;
         this.partitions = partitions;
@@ -203,9 +205,9 @@ final class ProduceHandler implements ApiHandler<ProduceRequestData> {
             if (leading == null && refusal.error() == Errors.NOT_LEADER_OR_FOLLOWER && body.acks() != 0) {
                 ClusterImage now = image.get();
                 TopicView known = now.topic(of.name(), of.topicId());
-                leading = partitions.becomingLeader(
-                        known == null ? null : now.partition(known.id(), index),
-                        Math.min(body.timeoutMs() / 2, MAX_LEADER_WAIT_MS));
+                Future<Void> applied =
+                        partitions.becomingLeader(known == null ? null : now.partition(known.id(), index));
+                leading = applied == null ? null : forLeaders.until(request, applied);
             }
             return leading == null ? Future.succeededFuture(refusal) : leading.map(refusal);
         }

@@ -1,5 +1,6 @@
 package io.highwater.broker.api.records;
 
+import io.highwater.broker.api.Delays;
 import io.highwater.broker.api.LongWork;
 import io.highwater.broker.api.PartitionsPerRequest;
 import io.highwater.broker.api.RequestRouter;
@@ -70,7 +71,8 @@ public final class RecordsApis {
             ProducerIds producerIds,
             StateLimit limit,
             TransactionServices transactions,
-            Supplier<HealthAnswer> health) {
+            Supplier<HealthAnswer> health,
+            Delays delays) {
         PartitionsPerRequest named = new PartitionsPerRequest(image);
         ProducerAdmission admission = new ProducerAdmission(limit, partitions::hosted, Clock.SYSTEM::monotonicMs);
         MovePauses pauses = partitions.movePauses();
@@ -89,7 +91,8 @@ public final class RecordsApis {
                                         batchWorkers,
                                         new TransactionCheck(
                                                 partitions, transactions.verifier(), transactions.verifies()),
-                                        admission)))
+                                        admission,
+                                        delays)))
                 .handle(
                         ApiKeys.LIST_OFFSETS,
                         ListOffsetsRequestData.class,

@@ -5,16 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.highwater.broker.api.FakeControlPlane;
 import io.highwater.broker.api.LongWork;
 import io.highwater.broker.api.Requests;
+import io.highwater.broker.api.SteppedDelays;
 import io.highwater.broker.api.TestCluster;
 import io.highwater.broker.limits.memory.MemoryBudget;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.TopicView;
 import io.vertx.core.Future;
-import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
@@ -31,7 +30,7 @@ import org.junit.jupiter.api.Test;
 
 class CreateHandlersTest {
     private final FakeControlPlane controlPlane = new FakeControlPlane(ClusterImage.empty());
-    private final Queue<Runnable> later = new ArrayDeque<>();
+    private final SteppedDelays later = new SteppedDelays();
     private final Set<String> serving = new HashSet<>();
 
     @Test
@@ -109,7 +108,6 @@ class CreateHandlersTest {
                                 .setValidateOnly(true))
                         .isComplete())
                 .isTrue();
-        assertThat(later).isEmpty();
     }
 
     @Test
@@ -155,12 +153,12 @@ class CreateHandlersTest {
                 TestCluster.config(Map.of()),
                 controlPlane,
                 partition -> serving.contains(partition.topic() + "-" + partition.index()),
-                (delayMs, task) -> later.add(task),
+                later,
                 new LongWork(MemoryBudget.ofProcess())));
     }
 
     private void lookAgain() {
-        later.remove().run();
+        later.advance(50);
     }
 
     private static CreateTopicsResponseData created(String name, Errors error) {

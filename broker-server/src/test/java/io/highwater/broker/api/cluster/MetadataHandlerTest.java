@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.highwater.broker.api.FakeControlPlane;
 import io.highwater.broker.api.LongWork;
 import io.highwater.broker.api.Requests;
+import io.highwater.broker.api.RetryWait;
+import io.highwater.broker.api.SteppedDelays;
 import io.highwater.broker.api.TestCluster;
 import io.highwater.broker.api.groups.OneStatePartition;
 import io.highwater.broker.limits.StateLimit;
@@ -17,19 +19,17 @@ import io.highwater.coordination.group.GroupCoordination;
 import io.highwater.wire.frame.PreEncodedMessage;
 import io.vertx.core.Future;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
+import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicResult;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 import org.apache.kafka.common.message.MetadataResponseData;
@@ -44,6 +44,8 @@ import org.junit.jupiter.api.Test;
 
 class MetadataHandlerTest {
     private static final TopicView ORDERS = TestCluster.topic("orders", 2, 1, 2, 3);
+
+    private final SteppedDelays later = new SteppedDelays();
 
     /** Broker 3 is fenced; broker 2 does not listen on INTERNAL. */
     private final FakeControlPlane controlPlane = new FakeControlPlane(ClusterImage.builder()
@@ -91,13 +93,12 @@ class MetadataHandlerTest {
         controlPlane.image = ClusterImage.builder()
                 .broker(TestCluster.broker(1, true, "PLAINTEXT"))
                 .build();
-        List<Runnable> later = new ArrayList<>();
+
         MetadataRequestData body = new MetadataRequestData();
-        var response = handler(Map.of(), partition -> true, later::add)
-                .handle(Requests.request(ApiKeys.METADATA, 13, body), body);
+        var response = handler(Map.of(), partition -> true).handle(Requests.request(ApiKeys.METADATA, 13, body), body);
 
         controlPlane.image = unfenced;
-        later.forEach(Runnable::run);
+        later.advance(50);
 
         assertThat(((MetadataResponseData) response.result()).brokers()).hasSize(2);
     }
@@ -162,17 +163,17 @@ class MetadataHandlerTest {
     @Test
     void theAnswerAboutATopicWaitsUntilAllItsLeadersHereServe() {
         Set<Integer> serving = new HashSet<>(Set.of(0));
-        Deque<Runnable> later = new ArrayDeque<>();
-        MetadataHandler handler = handler(Map.of(), partition -> serving.contains(partition.index()), later::add);
+
+        MetadataHandler handler = handler(Map.of(), partition -> serving.contains(partition.index()));
 
         Future<@Nullable ApiMessage> answer =
                 handler.handle(Requests.request(ApiKeys.METADATA, 13, named("orders")), named("orders"));
 
         assertThat(answer.isComplete()).isFalse();
-        later.remove().run();
+        later.advance(50);
         assertThat(answer.isComplete()).isFalse();
         serving.add(1);
-        later.remove().run();
+        later.advance(50);
         assertThat(onlyTopic((MetadataResponseData) answer.result()).partitions())
                 .extracting(MetadataResponsePartition::leaderId)
                 .containsExactly(1, 1);
@@ -192,7 +193,7 @@ class MetadataHandlerTest {
             }
         };
 
-        Future<@Nullable ApiMessage> answer = handler(Map.of(), oneFailed, task -> {})
+        Future<@Nullable ApiMessage> answer = handler(Map.of(), oneFailed)
                 .handle(Requests.request(ApiKeys.METADATA, 13, named("orders")), named("orders"));
 
         assertThat(onlyTopic((MetadataResponseData) answer.result()).partitions())
@@ -202,12 +203,13 @@ class MetadataHandlerTest {
 
     @Test
     void aLeaderHereThatDoesNotServeInTimeIsNotNamed() {
-        MetadataHandler handler =
-                handler(Map.of("request.timeout.ms", "1"), partition -> partition.index() == 0, Runnable::run);
+        MetadataHandler handler = handler(Map.of(), partition -> partition.index() == 0);
 
-        MetadataResponseTopic topic = onlyTopic((MetadataResponseData)
-                handler.handle(Requests.request(ApiKeys.METADATA, 13, named("orders")), named("orders"))
-                        .result());
+        Future<MetadataResponseTopic> answer = use(handler, "orders");
+
+        assertThat(later.msUntil(answer)).isEqualTo(RetryWait.MAX_MS);
+        assertThat(later.msUntil(use(handler, "orders"))).isEqualTo(RetryWait.WHILE_SLOW_MS);
+        MetadataResponseTopic topic = answer.result();
 
         assertThat(topic.partitions())
                 .extracting(MetadataResponsePartition::leaderId)
@@ -249,15 +251,52 @@ class MetadataHandlerTest {
     }
 
     @Test
-    void aMissingTopicIsCreatedByUseOnceAndTheClientAsksAgain() {
+    void aFleetThatCreatesATopicGetsItInItsFirstAnswers() {
+        MetadataHandler handler = handler(Map.of());
+        var answers = IntStream.range(0, 1_000)
+                .mapToObj(client -> use(handler, "new"))
+                .toList();
+
+        controlPlane.image = ClusterImage.builder()
+                .broker(TestCluster.broker(1, false, "PLAINTEXT"))
+                .topic(TestCluster.topic("new", 1, 1))
+                .build();
+        controlPlane.answer.complete(new CreateTopicsResponseData());
+
+        assertThat(controlPlane.forwarded).hasSize(1);
+        assertThat(answers)
+                .allMatch(answer -> answer.result().partitions().get(0).leaderId() == 1);
+    }
+
+    @Test
+    void aTopicThatWasRefusedIsNotWaitedForAgain() {
+        MetadataHandler handler = handler(Map.of());
+        var refusal = new CreateTopicsResponseData();
+        refusal.topics().add(new CreatableTopicResult().setName("new").setErrorCode(Errors.POLICY_VIOLATION.code()));
+        var first = use(handler, "new");
+        controlPlane.answer.complete(refusal);
+        controlPlane.answer = new CompletableFuture<>();
+
+        var second = use(handler, "new");
+
+        assertThat(List.of(first, second))
+                .allMatch(answer -> answer.result().errorCode() == Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
+    }
+
+    private Future<MetadataResponseTopic> use(MetadataHandler handler, String topic) {
+        return handler.handle(later.request(named(topic)), named(topic))
+                .map(answer -> onlyTopic((MetadataResponseData) answer));
+    }
+
+    @Test
+    void aSilentControllerIsAskedOnceAndDelaysOnlyTheFirstUse() {
         MetadataHandler handler = handler(Map.of("num.partitions", "4"));
 
-        for (int i = 0; i < 2; i++) {
-            MetadataResponseTopic topic = onlyTopic((MetadataResponseData)
-                    handler.handle(Requests.request(ApiKeys.METADATA, 13, named("new")), named("new"))
-                            .result());
+        for (long waitMs : List.of(RetryWait.MAX_MS, 0L)) {
+            Future<MetadataResponseTopic> topic = use(handler, "new");
 
-            assertThat(topic.errorCode()).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
+            assertThat(later.msUntil(topic)).isEqualTo(waitMs);
+            assertThat(topic.result().errorCode()).isEqualTo(Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
         }
 
         CreatableTopic created = onlyCreated();
@@ -335,16 +374,16 @@ class MetadataHandlerTest {
     }
 
     private MetadataHandler handler(Map<String, String> settings) {
-        return handler(settings, partition -> true, task -> {});
+        return handler(settings, partition -> true);
     }
 
-    private MetadataHandler handler(Map<String, String> settings, LeadersServing leaders, Consumer<Runnable> later) {
+    private MetadataHandler handler(Map<String, String> settings, LeadersServing leaders) {
         ClusterServices needs = new ClusterServices(
                 "cluster",
                 TestCluster.config(settings),
                 controlPlane,
                 leaders,
-                (delayMs, task) -> later.accept(task),
+                later,
                 new LongWork(MemoryBudget.ofProcess()));
         try (GroupCoordination groups = new GroupCoordination(1, Map.of(), new OneStatePartition())) {
             return new MetadataHandler(
@@ -353,7 +392,9 @@ class MetadataHandlerTest {
                             controlPlane,
                             needs.config(),
                             List.of(groups.stateTopic()),
-                            new PartitionAdmission(new StateLimit(1, () -> 0), controlPlane::image, needs.config())),
+                            new PartitionAdmission(new StateLimit(1, () -> 0), controlPlane::image, needs.config()),
+                            new ChangeVisibility(1, controlPlane, id -> Future.succeededFuture(0L), later),
+                            later),
                     new LeaderWait(needs));
         }
     }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import io.highwater.broker.api.ApiHandler;
 import io.highwater.broker.api.LongWork;
 import io.highwater.broker.api.Requests;
+import io.highwater.broker.api.SteppedDelays;
 import io.highwater.broker.api.UnanswerableException;
 import io.highwater.broker.inspection.HealthAnswer;
 import io.highwater.broker.limits.StateLimit;
@@ -79,6 +80,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class RecordHandlersTest {
+    private final SteppedDelays delays = new SteppedDelays();
     private final ProducerAdmission admission = new ProducerAdmission(new StateLimit(1, () -> 0), List::of, () -> 0);
     private Errors verdict = Errors.NONE;
 
@@ -166,7 +168,7 @@ class RecordHandlersTest {
     void aWorkerLeavesOutRecordsOfAClientThatHasGoneUnlessItWantedNoAnswer(short acks, int appended) {
         Promise<Void> closed = Promise.promise();
         ProduceRequestData body = produce(acks, topic.id(), bomb());
-        var unused = new ProduceHandler(node.partitions, node::image, workers::add, transactions(), admission)
+        var unused = new ProduceHandler(node.partitions, node::image, workers::add, transactions(), admission, delays)
                 .handle(request(ApiKeys.PRODUCE, 13, body, "1", closed.future()), body);
 
         closed.complete();
@@ -286,7 +288,7 @@ class RecordHandlersTest {
         ProduceRequestData body = produce(ALL, topic.id(), bomb());
         body.topicData().add(new TopicProduceData().setTopicId(payroll.id()).setPartitionData(List.of(part(0, "a"))));
         ProduceHandler handler =
-                new ProduceHandler(node.partitions, image::get, workers::add, transactions(), admission);
+                new ProduceHandler(node.partitions, image::get, workers::add, transactions(), admission, delays);
         var request = request(
                 ApiKeys.PRODUCE,
                 13,
@@ -305,7 +307,7 @@ class RecordHandlersTest {
     void theZeroTopicIdIsAnUnknownIdEvenWithoutRights() {
         ProduceRequestData body = produce(ALL, Uuid.ZERO_UUID, part(0, "a"));
 
-        var response = new ProduceHandler(node.partitions, node::image, workers::add, transactions(), admission)
+        var response = new ProduceHandler(node.partitions, node::image, workers::add, transactions(), admission, delays)
                 .handle(request(ApiKeys.PRODUCE, 13, body, Requests.allowing(access -> false)), body);
 
         assertThat(errorsAfterWorkers(response)).containsExactly(Errors.UNKNOWN_TOPIC_ID);
@@ -341,7 +343,7 @@ class RecordHandlersTest {
                 },
                 () -> true);
 
-        var response = new ProduceHandler(node.partitions, node::image, workers::add, check, admission)
+        var response = new ProduceHandler(node.partitions, node::image, workers::add, check, admission, delays)
                 .handle(request(ApiKeys.PRODUCE, 13, body, Requests.allowing(access -> false)), body);
 
         assertThat(errorsAfterWorkers(response)).containsExactly(Errors.TOPIC_AUTHORIZATION_FAILED);
@@ -355,7 +357,7 @@ class RecordHandlersTest {
                 node.partitions, (id, producerId, epoch, partitions, adds) -> verified.future(), () -> true);
         ProduceRequestData body =
                 produce(ALL, topic.id(), transactional(0), transactional(1)).setTransactionalId("t");
-        var response = new ProduceHandler(node.partitions, node::image, workers::add, check, admission)
+        var response = new ProduceHandler(node.partitions, node::image, workers::add, check, admission, delays)
                 .handle(request(ApiKeys.PRODUCE, 13, body), body);
 
         node.change(TestNode.view("orders", topic.id(), 1, 5, 2, 1, List.of(1), Uuid.ZERO_UUID));
@@ -639,7 +641,7 @@ class RecordHandlersTest {
                 node.partitions, (id, producerId, epoch, partitions, adds) -> question.future(), () -> true);
 
         Future<@Nullable ApiMessage> answer = new ProduceHandler(
-                        node.partitions, node::image, workers::add, check, admission)
+                        node.partitions, node::image, workers::add, check, admission, delays)
                 .handle(request(ApiKeys.PRODUCE, 13, body), body);
         assertThat(answer.isComplete()).isFalse();
         question.fail("a bug");
@@ -704,7 +706,7 @@ class RecordHandlersTest {
     }
 
     private Future<@Nullable ApiMessage> handleProduce(int version, ProduceRequestData body) {
-        return new ProduceHandler(node.partitions, node::image, workers::add, transactions(), admission)
+        return new ProduceHandler(node.partitions, node::image, workers::add, transactions(), admission, delays)
                 .handle(request(ApiKeys.PRODUCE, version, body), body);
     }
 

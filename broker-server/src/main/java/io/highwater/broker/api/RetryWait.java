@@ -1,0 +1,137 @@
+package io.highwater.broker.api;
+
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
+import org.apache.kafka.common.message.CreatePartitionsRequestData;
+import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.DeleteTopicsRequestData;
+import org.apache.kafka.common.message.ElectLeadersRequestData;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.UpdateFeaturesRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.utils.internals.ExponentialBackoff;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds a response back only to save its client a retry, where Kafka answers at once. All such waits of a request end
+ * {@link #MAX_MS} after its arrival, or after half of the timeout that it names.
+ *
+ * <p>There is one instance for each thing that requests wait for, such as one other broker. It is slow if it has
+ * used up a wait, or needed over {@link #SLOW_MS} twice in a row; once is usual in a new process. Requests then wait
+ * only {@link #WHILE_SLOW_MS} for it, until it is faster again. Any thread.
+ */
+public final class RetryWait {
+    public static final long MAX_MS = 2_000;
+    public static final long SLOW_MS = 1_000;
+
+    /** Not 0, so that the first request after a recovery is served as usual. */
+    public static final long WHILE_SLOW_MS = 250;
+
+    /** A slow case counts for so long. */
+    private static final long REMEMBERED_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private static final ExponentialBackoff BACKOFF = new ExponentialBackoff(1, 2, 50, 0);
+
+    private final Delays delays;
+    private volatile long slowUntilNanos;
+    private volatile boolean wasLate;
+
+    public RetryWait(Delays delays) {
+        this.delays = delays;
+        this.slowUntilNanos = delays.nowNanos();
+    }
+
+    /** Completes when the event has succeeded or failed, or when the request may wait no longer. Never fails. */
+    public Future<Void> until(ApiRequest request, Future<?> event) {
+        if (event.isComplete()) {
+            return Future.succeededFuture();
+        }
+        long leftMs = Math.min(MAX_MS, timeoutMs(request.body()) / 2) - delays.msSince(request.arrivalNanos());
+        long waitMs = delays.nowNanos() - slowUntilNanos < 0 ? Math.min(leftMs, WHILE_SLOW_MS) : leftMs;
+        measure(event);
+        long startNanos = delays.nowNanos();
+        if (waitMs <= 0) {
+            return Future.succeededFuture();
+        }
+        Promise<Void> done = Promise.promise();
+        event.onComplete(ended -> done.tryComplete());
+        delays.after(waitMs, () -> {
+            if (!event.isComplete() && delays.msSince(startNanos) >= SLOW_MS) {
+                onSlow();
+            }
+            done.tryComplete();
+        });
+        return done.future();
+    }
+
+    /** As {@link #until}, for a condition that is checked again and again. */
+    public Future<Void> untilTrue(ApiRequest request, BooleanSupplier condition) {
+        return untilConfirmed(request, () -> Future.succeededFuture(condition.getAsBoolean()));
+    }
+
+    /** The same for a condition that takes time to check. A failed check ends the wait. */
+    public Future<Void> untilConfirmed(ApiRequest request, Supplier<Future<Boolean>> condition) {
+        return until(request, poll(condition, delays.nowNanos(), 0));
+    }
+
+    /** Goes on with a request after a wait, on a thread that may ask the authorizer. */
+    public static <T extends @Nullable Object> Future<T> then(
+            Future<?> wait, ApiRequest request, Supplier<Future<T>> next) {
+        return Future.fromCompletionStage(
+                        wait.toCompletionStage().thenApplyAsync(ended -> next.get(), request.authorizerThreads()))
+                .compose(response -> response);
+    }
+
+    private Future<Void> poll(Supplier<Future<Boolean>> condition, long startNanos, int attempts) {
+        return condition.get().compose(holds -> {
+            if (holds || delays.msSince(startNanos) > MAX_MS) {
+                return Future.succeededFuture();
+            }
+            Promise<Void> pause = Promise.promise();
+            delays.after(BACKOFF.backoff(attempts), pause::complete);
+            return pause.future().compose(over -> poll(condition, startNanos, attempts + 1));
+        });
+    }
+
+    private void measure(Future<?> event) {
+        AtomicBoolean isJudged = new AtomicBoolean();
+        event.onComplete(ended -> {
+            if (!isJudged.getAndSet(true) && ended.succeeded()) {
+                wasLate = false;
+                slowUntilNanos = delays.nowNanos();
+            }
+        });
+        delays.after(SLOW_MS, () -> {
+            if (!isJudged.getAndSet(true)) {
+                if (wasLate) {
+                    onSlow();
+                }
+                wasLate = true;
+            }
+        });
+    }
+
+    private void onSlow() {
+        slowUntilNanos = delays.nowNanos() + REMEMBERED_NANOS;
+    }
+
+    private static int timeoutMs(ApiMessage body) {
+        return switch (ApiKeys.forId(body.apiKey())) {
+            case PRODUCE -> ((ProduceRequestData) body).timeoutMs();
+            case CREATE_TOPICS -> ((CreateTopicsRequestData) body).timeoutMs();
+            case CREATE_PARTITIONS -> ((CreatePartitionsRequestData) body).timeoutMs();
+            case DELETE_TOPICS -> ((DeleteTopicsRequestData) body).timeoutMs();
+            case ELECT_LEADERS -> ((ElectLeadersRequestData) body).timeoutMs();
+            case ALTER_PARTITION_REASSIGNMENTS -> ((AlterPartitionReassignmentsRequestData) body).timeoutMs();
+            case UPDATE_FEATURES -> ((UpdateFeaturesRequestData) body).timeoutMs();
+
+            default -> Integer.MAX_VALUE;
+        };
+    }
+}

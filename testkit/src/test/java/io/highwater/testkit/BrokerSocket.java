@@ -1,0 +1,44 @@
+package io.highwater.testkit;
+
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.RequestHeader;
+import org.apache.kafka.common.requests.RequestUtils;
+import org.apache.kafka.common.utils.Utils;
+
+/** A connection to one broker that repeats no request. */
+final class BrokerSocket implements AutoCloseable {
+    private final Socket socket;
+
+    BrokerSocket(TestBroker broker) throws IOException {
+        socket = new Socket(Utils.getHost(broker.address()), Utils.getPort(broker.address()));
+        socket.setSoTimeout((int) Await.TIMEOUT.toMillis());
+        socket.setTcpNoDelay(true);
+    }
+
+    AbstractResponse ask(ApiMessage body) throws IOException {
+        return ask(body, ApiKeys.forId(body.apiKey()).latestVersion(false));
+    }
+
+    AbstractResponse ask(ApiMessage body, int version) throws IOException {
+        var header = new RequestHeader(ApiKeys.forId(body.apiKey()), (short) version, "socket", 1);
+        ByteBuffer bytes = RequestUtils.serialize(header.data(), header.headerVersion(), body, (short) version);
+        socket.getOutputStream()
+                .write(ByteBuffer.allocate(Integer.BYTES + bytes.remaining())
+                        .putInt(bytes.remaining())
+                        .put(bytes)
+                        .array());
+        var in = new DataInputStream(socket.getInputStream());
+        return AbstractResponse.parseResponse(ByteBuffer.wrap(in.readNBytes(in.readInt())), header);
+    }
+
+    @Override
+    public void close() throws IOException {
+        socket.close();
+    }
+}
