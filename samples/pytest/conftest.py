@@ -1,4 +1,4 @@
-"""Starts the test kit once, and resets it before each test. HIGHWATER names the launcher if it is not on the PATH."""
+"""Starts the test kit once, and clears it before each test. HIGHWATER names the launcher if it is not on the PATH."""
 
 import json
 import os
@@ -41,5 +41,5 @@ def running_kit():
 
 @pytest.fixture
 def kit(running_kit):
-    running_kit.call("POST", "/reset")
+    running_kit.call("POST", "/clear")
     return running_kit

@@ -4,7 +4,7 @@ import { book } from "../payments.js";
 import { startKit } from "./kit.js";
 
 const kit = await startKit("--topic", "payments");
-beforeEach(() => kit.call("POST", "/reset"));
+beforeEach(() => kit.call("POST", "/clear"));
 after(() => kit.stop());
 
 test("the bug: a lost response books a payment twice", async () => {

@@ -28,20 +28,40 @@ import org.apache.kafka.common.errors.SecurityDisabledException;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
 
-/** Deletes what clients have made in a cluster, while it runs: see {@link HighwaterTestCluster#reset}. */
+/** Deletes what clients have made in a cluster, while it runs, in one of two ways. */
 final class ClusterReset {
     private final HighwaterTestCluster cluster;
     private final Admin admin;
     private final TestTopics topics;
+    private final MemberConnections members;
 
-    ClusterReset(HighwaterTestCluster cluster, Admin admin, TestTopics topics) {
+    ClusterReset(HighwaterTestCluster cluster, Admin admin, TestTopics topics, MemberConnections members) {
+        this.members = members;
         this.cluster = cluster;
         this.admin = admin;
         this.topics = topics;
     }
 
-    /** @param declared the topics with which the cluster has started, with their numbers of partitions */
-    void run(List<NewTopic> declared) {
+    /** See {@link HighwaterTestCluster#clear}. */
+    void clear(List<NewTopic> declared) {
+        cluster.awaitSameMetadata();
+        deleteUsers();
+        Set<String> emptied = new TopicEmptying(cluster, admin).run();
+        topics.onEmptied(emptied);
+        deleteGroups();
+        topics.create(declared.stream()
+                .filter(topic -> !emptied.contains(topic.name()))
+                .toList());
+        cluster.awaitSameMetadata();
+    }
+
+    /**
+     * See {@link HighwaterTestCluster#reset}.
+     *
+     * @param declared the topics with which the cluster has started, with their numbers of partitions
+     */
+    void reset(List<NewTopic> declared) {
+        topics.onEmptied(Set.of());
         // Internal topics are not listed: they hold what is deleted below.
         Set<String> names = new HashSet<>(await(admin.listTopics().names(), "list the topics"));
         List<NewTopic> missing = new ArrayList<>();
@@ -81,8 +101,9 @@ final class ClusterReset {
         return awaitUnless(admin.deleteRecords(ends).all(), "empty the topic " + name, PolicyViolationException.class);
     }
 
-    /** A group with members stays, without the offsets of deleted topics. */
+    /** A group with live members stays, without the offsets of deleted topics. */
     private void deleteGroups() {
+        new EndedMembers(cluster.brokers(), members).remove();
         List<String> groups = await(admin.listGroups().all(), "list the groups").stream()
                 .map(GroupListing::groupId)
                 .toList();

@@ -528,8 +528,24 @@ public final class HighwaterTestCluster implements AutoCloseable {
     }
 
     /**
-     * Deletes all topics, groups, ACLs, quotas and passwords of users, while the brokers run. A group that has members
-     * stays. Faults stay too: see {@link #endFaults}.
+     * Prepares the cluster for the next test, while clients stay connected. Ends all faults, starts stopped brokers,
+     * empties every topic, and deletes groups, ACLs, quotas and passwords of users.
+     *
+     * <p>Topics keep their partitions and settings, and their offsets and epochs go on: clients see what they see when
+     * records expire. {@code createTopic} takes such a topic over, unless it asks for fewer partitions or another number
+     * of replicas. A transaction that stays open for one more second is aborted, which fences its producer. Members of
+     * groups whose connections are closed are removed; a group with other members stays.
+     */
+    public void clear() {
+        endFaults();
+        startAll();
+        resets.incrementAndGet();
+        new ClusterReset(this, own.admin(), topics, network.members()).clear(declared);
+    }
+
+    /**
+     * Deletes all topics, groups, ACLs, quotas and passwords of users, while the brokers run. A group that has connected
+     * members stays. Faults stay too: see {@link #endFaults}. Prefer {@link #clear} if clients stay connected.
      *
      * <p>Topics of the annotation or the builder stay, without their records. Their offsets go on, so a connected
      * consumer that has read them all notices nothing. One that is compacted, has an open transaction or records that
@@ -548,7 +564,7 @@ public final class HighwaterTestCluster implements AutoCloseable {
                     "cannot reset the cluster while broker " + paused.id() + " is paused; call endFaults() first");
         });
         resets.incrementAndGet();
-        new ClusterReset(this, own.admin(), topics).run(declared);
+        new ClusterReset(this, own.admin(), topics, network.members()).reset(declared);
     }
 
     /**

@@ -53,6 +53,12 @@ final class LeaderMoves {
         List<Integer> replicas = new ArrayList<>(state.assignedReplicas());
         replicas.remove(Integer.valueOf(replicas.contains(to.id()) ? to.id() : state.leader()));
         replicas.add(0, to.id());
+        place(partition, replicas);
+    }
+
+    /** Returns when these brokers have the replicas, and the first one leads. */
+    void place(TopicPartition partition, List<Integer> replicas) {
+        TestBroker to = cluster.broker(replicas.get(0));
         String what = "move the leader of " + partition + " to broker " + to.id();
         OwnClients.await(
                 admin.alterPartitionReassignments(

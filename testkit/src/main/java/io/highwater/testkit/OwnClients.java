@@ -43,8 +43,13 @@ final class OwnClients implements AutoCloseable {
     /** The same for a client that only looks, and that no fault of requests affects. */
     Map<String, Object> connectionOfReader() {
         Map<String, Object> settings = new HashMap<>(connection());
-        settings.put("client.id", READER_PREFIX + NEXT_ID.incrementAndGet());
+        settings.put("client.id", newReaderId());
         return settings;
+    }
+
+    /** A client id that no fault of requests affects. */
+    static String newReaderId() {
+        return READER_PREFIX + NEXT_ID.incrementAndGet();
     }
 
     static boolean isReader(String clientId) {

@@ -128,6 +128,10 @@ final class RequestFaults implements RequestInterceptor {
         return one.sourceBroker().isEmpty() && !OwnClients.include(one.clientId());
     }
 
+    RequestTopics topics() {
+        return topics;
+    }
+
     /** The last events. */
     String history() {
         return events.toString();

@@ -106,8 +106,9 @@ public final class RequestSelection {
     }
 
     /**
-     * Answers the requests with an error instead of passing them to their handler. The error is in every error field of
-     * the response; a Fetch of a recent version fails as a whole. A Produce with acks=0 has no response and is lost.
+     * Answers the requests with an error instead of passing them to their handler. The error is where a broker puts it:
+     * one of a topic or partition is given for each of them. With {@link #onTopic}, a Fetch or Metadata fails only for that
+     * topic. A Produce with acks=0 has no response and is lost.
      *
      * @param error Kafka's name of the error, for example {@code "NOT_LEADER_OR_FOLLOWER"}
      * @throws IllegalArgumentException if there is no such error
@@ -120,7 +121,7 @@ public final class RequestSelection {
         return start(new RequestFault(this, "failed with " + error) {
             @Override
             void apply(WaitingRequest request, RequestFaults ofBroker) {
-                request.fail(answer);
+                request.fail(new InjectedError(answer, topic, ofBroker.topics()));
             }
         });
     }

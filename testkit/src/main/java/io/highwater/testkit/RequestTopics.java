@@ -3,6 +3,7 @@ package io.highwater.testkit;
 import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.api.Client;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -20,6 +21,7 @@ import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
@@ -41,10 +43,11 @@ final class RequestTopics {
             ApiKeys.ALTER_PARTITION);
 
     private final Function<Uuid, @Nullable String> names;
-    private final Map<String, Set<Topic>> fetched = new ConcurrentHashMap<>();
+    /** The partitions of each connection's session. A value belongs to the event loop of its connection. */
+    private final Map<String, Map<Topic, Set<Integer>>> fetched = new ConcurrentHashMap<>();
 
     /** The name or the id may be missing. */
-    private record Topic(@Nullable String name, Uuid id) {}
+    record Topic(@Nullable String name, Uuid id) {}
 
     /** @param names of topics, by id */
     RequestTopics(Function<Uuid, @Nullable String> names) {
@@ -66,25 +69,46 @@ final class RequestTopics {
     Set<String> of(ApiRequest request) {
         ApiMessage body = request.body();
         if (body instanceof FetchRequestData fetch) {
-            return named(ofFetch(request.client(), fetch).stream());
+            Map<Topic, Set<Integer>> session = session(request.client(), fetch.sessionEpoch() > 0);
+            fetch.topics()
+                    .forEach(topic -> topic.partitions()
+                            .forEach(one ->
+                                    in(session, topic.topic(), topic.topicId()).add(one.partition())));
+            fetch.forgottenTopicsData()
+                    .forEach(topic -> topic.partitions().forEach(in(session, topic.topic(), topic.topicId())::remove));
+            return named(session.keySet().stream());
+        }
+        if (body instanceof ShareFetchRequestData fetch) {
+            Map<Topic, Set<Integer>> session = session(request.client(), fetch.shareSessionEpoch() != 0);
+            fetch.topics()
+                    .forEach(topic -> topic.partitions()
+                            .forEach(one -> in(session, "", topic.topicId()).add(one.partitionIndex())));
+            fetch.forgottenTopicsData()
+                    .forEach(topic -> topic.partitions().forEach(in(session, "", topic.topicId())::remove));
         }
         return KNOWN.contains(request.api()) ? named(topics(body)) : Set.of();
     }
 
+    /** The partitions that the last fetch of this connection reads. On its event loop. */
+    Map<Topic, Set<Integer>> fetchedBy(Client client) {
+        return fetched.getOrDefault(client.connectionId(), Map.of());
+    }
+
     /** All known clients use a session on one connection only. */
-    private Set<Topic> ofFetch(Client client, FetchRequestData fetch) {
+    private Map<Topic, Set<Integer>> session(Client client, boolean goesOn) {
         String connection = client.connectionId();
-        Set<Topic> now = fetch.topics().stream()
-                .map(topic -> new Topic(topic.topic(), topic.topicId()))
-                .collect(Collectors.toCollection(HashSet::new));
-        if (fetch.sessionEpoch() > 0) {
-            now.addAll(fetched.getOrDefault(connection, Set.of()));
-            // Forgotten partitions are ignored, because other partitions of their topic may stay.
+        Map<Topic, Set<Integer>> session = goesOn ? fetched.get(connection) : null;
+        if (session == null) {
+            session = new HashMap<>();
+            if (fetched.put(connection, session) == null) {
+                client.closed().onComplete(closed -> fetched.remove(connection));
+            }
         }
-        if (fetch.sessionEpoch() >= 0 && fetched.put(connection, now) == null) {
-            client.closed().onComplete(closed -> fetched.remove(connection));
-        }
-        return now;
+        return session;
+    }
+
+    private static Set<Integer> in(Map<Topic, Set<Integer>> session, String name, Uuid id) {
+        return session.computeIfAbsent(new Topic(name, id), topic -> new HashSet<>());
     }
 
     private static Stream<Topic> topics(ApiMessage body) {
@@ -114,7 +138,8 @@ final class RequestTopics {
         return topics.map(this::name).filter(name -> !name.isEmpty()).collect(Collectors.toSet());
     }
 
-    private String name(Topic topic) {
+    /** Empty if it is unknown. */
+    String name(Topic topic) {
         String name = topic.name;
         if (name == null || name.isEmpty()) {
             name = topic.id.equals(Uuid.ZERO_UUID) ? null : names.apply(topic.id);

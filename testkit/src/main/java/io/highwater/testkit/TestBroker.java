@@ -1,5 +1,6 @@
 package io.highwater.testkit;
 
+import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.boot.Broker;
 import io.highwater.broker.boot.NodeInspection;
 import io.highwater.broker.boot.StartRefusedException;
@@ -10,17 +11,20 @@ import io.highwater.broker.disk.DiskFaults;
 import io.highwater.controlplane.TopicView;
 import io.highwater.controlplane.access.Authorizer;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.vertx.core.Future;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Future;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -212,8 +216,7 @@ public final class TestBroker {
                     "a test",
                     stopRequest,
                     new TestHooks(
-                            (request, loop, handler) -> faults.intercept(
-                                    request, loop, () -> network.answer(request, () -> !isEnding, handler)),
+                            this::intercept,
                             destination -> network.relayTo(id, destination),
                             Authorizer.ALLOWS_EVERYTHING,
                             listener -> events.recording(id, listener),
@@ -223,6 +226,7 @@ public final class TestBroker {
             if (registry != null) {
                 broker.addMetersTo(registry);
             }
+            network.members().onBrokerStarted();
             events.record(id, "started");
         } catch (StartRefusedException e) {
             throw timeout.getDelay(TimeUnit.NANOSECONDS) > 0
@@ -240,7 +244,7 @@ public final class TestBroker {
     }
 
     /** An empty controller votes for any other, also for one that lacks committed metadata. */
-    private void awaitElection(Future<?> timeout) {
+    private void awaitElection(ScheduledFuture<?> timeout) {
         String reason = "it has a new disk, and waits until the others have elected an active one";
         long endNanos = System.nanoTime() + MAX_ELECTION_WAIT.toNanos();
         Await.until(
@@ -311,6 +315,7 @@ public final class TestBroker {
     public void resume() {
         if (pause != null) {
             events.record(id, "resumed");
+            network.members().onDisturbance();
             reopenLinks();
             endPause();
         }
@@ -491,6 +496,20 @@ public final class TestBroker {
         return topic == null ? null : topic.name();
     }
 
+    private Future<@Nullable ApiMessage> intercept(
+            ApiRequest request, Executor loop, Supplier<Future<@Nullable ApiMessage>> handler) {
+        Supplier<Future<@Nullable ApiMessage>> withFaults =
+                () -> faults.intercept(request, loop, () -> network.answer(request, () -> !isEnding, handler));
+        return network.source(request).isPresent() || OwnClients.include(request.clientId())
+                ? withFaults.get()
+                : network.members().watch(id, request, this::mayCloseConnections, withFaults);
+    }
+
+    /** The settings are those that limit the idle time and the age of a connection. */
+    private boolean mayCloseConnections() {
+        return isEnding || settings.keySet().stream().anyMatch(name -> name.contains("connections.max."));
+    }
+
     private void reopenLinks() {
         network.links().resume(id);
         network.relays().onLinksChanged();
@@ -510,6 +529,7 @@ public final class TestBroker {
     private void ended() {
         network.relays().onDown(id);
         faults.onBrokerEnded();
+        network.members().onBrokerEnded(id);
         listeners.reserve();
     }
 }

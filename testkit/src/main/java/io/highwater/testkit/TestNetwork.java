@@ -9,6 +9,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -27,6 +28,8 @@ final class TestNetwork implements AutoCloseable {
     private final Map<Integer, Integer> brokerByPort = new ConcurrentHashMap<>();
     private final ScheduledThreadPoolExecutor clock = Threads.timer("highwater-testkit-clock");
     private final ConnectedClients clients;
+    private final MemberConnections members =
+            new MemberConnections(() -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
 
     TestNetwork(ConnectedClients clients) {
         this.clients = clients;
@@ -34,6 +37,10 @@ final class TestNetwork implements AutoCloseable {
 
     NetworkLinks links() {
         return links;
+    }
+
+    MemberConnections members() {
+        return members;
     }
 
     Relays relays() {

@@ -24,10 +24,18 @@ final class TestTopics {
     /** Deleted by a reset, and not created since. A connected client may have created them, only by asking for them. */
     private final Set<String> deleted = new HashSet<>();
 
+    /** Emptied by the last {@link HighwaterTestCluster#clear}. The next test may create each of them once. */
+    private final Set<String> emptied = new HashSet<>();
+
     TestTopics(HighwaterTestCluster cluster, OwnClients clients, ConnectedClients connected) {
         this.cluster = cluster;
         this.clients = clients;
         this.connected = connected;
+    }
+
+    void onEmptied(Set<String> names) {
+        emptied.clear();
+        emptied.addAll(names);
     }
 
     /** Returns when all have leaders. */
@@ -58,6 +66,7 @@ final class TestTopics {
 
     private void awaitLeaders(String name) {
         deleted.remove(name);
+        emptied.remove(name);
         cluster.await(name, 0, PartitionCondition.hasLeader());
         for (int partition = 1; partition < cluster.partitionCount(name); partition++) {
             cluster.await(name, partition, PartitionCondition.hasLeader());
@@ -87,6 +96,9 @@ final class TestTopics {
             String what = "create the topic " + name;
             var result = Objects.requireNonNull(results.get(name));
             if (OwnClients.awaitUnless(result, what, TopicExistsException.class)) {
+                created.add(topic);
+            } else if (emptied.contains(name)) {
+                new TopicReuse(cluster, clients.admin()).changeTo(topic);
                 created.add(topic);
             } else if (deleted.contains(name)) {
                 if (!deleteIfEmpty(name)) {

@@ -13,13 +13,9 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.protocol.MessageUtil;
-import org.apache.kafka.common.requests.AbstractRequest;
 import org.jspecify.annotations.Nullable;
 
 /** A request that waits before its handler. Any thread may decide once what happens to it. */
@@ -101,8 +97,8 @@ final class WaitingRequest {
     }
 
     /** Answers it with an error. */
-    void fail(Errors error) {
-        decide(() -> answer.complete(errorAnswer(error)));
+    void fail(InjectedError error) {
+        decide(() -> error.answer(request, handler).onComplete(answer));
     }
 
     /** Closes its connection. */
@@ -138,17 +134,6 @@ final class WaitingRequest {
         } catch (RejectedExecutionException e) {
             answer.tryFail(e); // its broker has ended
         }
-    }
-
-    private @Nullable ApiMessage errorAnswer(Errors error) {
-        if (request.body() instanceof ProduceRequestData produce && produce.acks() == 0) {
-            return null;
-        }
-        ByteBufferAccessor bytes = MessageUtil.toByteBufferAccessor(request.body(), request.version());
-        return AbstractRequest.parseRequest(request.api(), request.version(), bytes)
-                .request
-                .getErrorResponse(0, error.exception())
-                .data();
     }
 
     @Override

@@ -71,7 +71,7 @@ class VisibleChangesTest {
     VisibleChangesTest(HighwaterTestCluster cluster) throws IOException {
         this.cluster = cluster;
         for (TestBroker broker : cluster.brokers()) {
-            brokers.add(new BrokerSocket(broker));
+            brokers.add(new BrokerSocket(broker, "test"));
         }
     }
 

@@ -7,6 +7,7 @@ import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.MetadataProgress;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.vertx.core.Future;
+import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -38,6 +39,23 @@ public final class NodeInspection {
     public @Nullable ReplicaState replica(String topic, int partition) {
         Partition hosted = partitions.apply(new TopicPartition(topic, partition));
         return hosted == null ? null : hosted.stateUnlessHung();
+    }
+
+    /** Deletes committed records below an offset, also of a compacted topic, if this node leads. Followers do so later. */
+    public void deleteRecords(TopicPartition partition, long beforeOffset) {
+        Partition hosted = partitions.apply(partition);
+        if (hosted != null) {
+            var unused = hosted.leaderSide()
+                    .deleteRecordsOfAnyPolicy(beforeOffset, node.config().getInt("request.timeout.ms"));
+        }
+    }
+
+    /** Stores where the replica's log starts, so that a kill brings no deleted records back. Waits for the disk. */
+    public void checkpointLogStart(TopicPartition partition) throws IOException {
+        Partition hosted = partitions.apply(partition);
+        if (hosted != null) {
+            hosted.maintenance().checkpointLogStart();
+        }
     }
 
     /** The latest metadata that this node knows. */

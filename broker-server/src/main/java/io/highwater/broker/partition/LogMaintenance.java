@@ -43,6 +43,11 @@ public final class LogMaintenance {
         forgetRemotePartIfOff();
     }
 
+    /** Stores the start offsets of all logs in its directory now, if they have changed. */
+    public void checkpointLogStart() throws IOException {
+        tasks.directory().checkpointLogStarts();
+    }
+
     private void forgetRemotePartIfOff() {
         if (log.logStartOffset() < log.localStartOffset()) {
             lock.change(

@@ -16,7 +16,7 @@ class PaymentsTest {
 
     @BeforeEach
     void loseOneResponse(HighwaterTestCluster cluster) {
-        cluster.reset();
+        cluster.clear();
         lost = cluster.requests("PRODUCE").first(1).loseResponse();
     }
 

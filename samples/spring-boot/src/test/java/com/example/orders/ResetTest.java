@@ -26,7 +26,7 @@ class ResetTest {
 
     @BeforeEach
     void reset() {
-        cluster.reset();
+        cluster.clear();
     }
 
     @RepeatedTest(3)

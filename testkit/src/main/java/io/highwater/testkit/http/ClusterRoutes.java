@@ -39,8 +39,16 @@ record ClusterRoutes(HighwaterTestCluster cluster, FaultRoutes faults) {
         routes.get("/readyz", "Succeeds once the cluster has started", Nothing.class, path -> new Nothing());
         routes.get("/cluster", "The brokers, and the last events", Cluster.class, path -> describe());
         routes.change(
+                "POST /clear",
+                "Ends all faults, starts stopped brokers, empties all topics, and deletes groups and users",
+                Nothing.class,
+                (path, none) -> {
+                    faults.endAll();
+                    cluster.clear();
+                });
+        routes.change(
                 "POST /reset",
-                "Ends all faults, starts stopped brokers, and deletes all records, groups and users",
+                "As /clear, but deletes the topics that the kit has not started with",
                 Nothing.class,
                 (path, none) -> {
                     faults.endAll();

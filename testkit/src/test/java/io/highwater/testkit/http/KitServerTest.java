@@ -70,6 +70,9 @@ class KitServerTest {
         moves();
         faultsOfBrokers();
 
+        call("POST /clear");
+        assertThat(call("GET /topics/more/records").getJsonArray("records")).isEmpty();
+
         call("POST /reset");
         assertThat(call("GET /topics/orders/records").getJsonArray("records")).isEmpty();
         assertThat(call("POST /advertise", "{'addresses': ['localhost']}").getString("bootstrapServers"))

@@ -11,12 +11,15 @@ import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.RequestUtils;
 import org.apache.kafka.common.utils.Utils;
 
-/** A connection to one broker that repeats no request. */
+/** A connection to one broker, for requests that the admin client lacks. It repeats none. One thread at a time. */
 final class BrokerSocket implements AutoCloseable {
     private final Socket socket;
+    private final String clientId;
 
-    BrokerSocket(TestBroker broker) throws IOException {
-        socket = new Socket(Utils.getHost(broker.address()), Utils.getPort(broker.address()));
+    BrokerSocket(TestBroker broker, String clientId) throws IOException {
+        String address = broker.listeners().innerAddress();
+        this.clientId = clientId;
+        socket = new Socket(Utils.getHost(address), Utils.getPort(address));
         socket.setSoTimeout((int) Await.TIMEOUT.toMillis());
         socket.setTcpNoDelay(true);
     }
@@ -26,7 +29,7 @@ final class BrokerSocket implements AutoCloseable {
     }
 
     AbstractResponse ask(ApiMessage body, int version) throws IOException {
-        var header = new RequestHeader(ApiKeys.forId(body.apiKey()), (short) version, "socket", 1);
+        var header = new RequestHeader(ApiKeys.forId(body.apiKey()), (short) version, clientId, 1);
         ByteBuffer bytes = RequestUtils.serialize(header.data(), header.headerVersion(), body, (short) version);
         socket.getOutputStream()
                 .write(ByteBuffer.allocate(Integer.BYTES + bytes.remaining())
@@ -34,7 +37,9 @@ final class BrokerSocket implements AutoCloseable {
                         .put(bytes)
                         .array());
         var in = new DataInputStream(socket.getInputStream());
-        return AbstractResponse.parseResponse(ByteBuffer.wrap(in.readNBytes(in.readInt())), header);
+        byte[] response = new byte[in.readInt()];
+        in.readFully(response);
+        return AbstractResponse.parseResponse(ByteBuffer.wrap(response), header);
     }
 
     @Override
