@@ -99,6 +99,7 @@
       <id>long</id>
       <properties>
         <groups>long</groups>
+        <highwater.archive.after>0</highwater.archive.after>
         <!-- For all classes of a module together. Those of itests need over half an hour on two slow cores. -->
         <surefire.timeout>3600</surefire.timeout>
         <test.skipped.tag />
@@ -320,10 +321,13 @@
     <test.timeout>10m</test.timeout>
     <surefire.timeout>1800</surefire.timeout>
     <failsafe.timeout>${surefire.timeout}</failsafe.timeout>
+    <!-- After how many starts of nodes a JVM of itests makes a class archive for them. -->
+    <highwater.archive.after>12</highwater.archive.after>
     <coverage.agent />
+    <test.compiler.level>1</test.compiler.level>
     <!-- Assertions are on, so that every invariant is checked. -->
-    <test.jvm>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dio.netty.leakDetection.level=advanced
-      -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote
+    <test.jvm>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.compiler.level} -Dio.netty.leakDetection.level=advanced
+      -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=128m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote
       -Djunit.jupiter.execution.timeout.default=${test.timeout} -Djunit.jupiter.execution.timeout.threaddump.enabled=true
       -Djunit.jupiter.execution.timeout.mode=disabled_on_debug</test.jvm>
   </properties>

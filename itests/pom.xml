@@ -118,6 +118,7 @@
           <argLine>${test.jvm} @{coverage.agent}</argLine>
           <trimStackTrace>false</trimStackTrace>
           <systemPropertyVariables>
+            <highwater.archive.after>${highwater.archive.after}</highwater.archive.after>
             <highwater.kills>${highwater.kills}</highwater.kills>
             <highwater.soak.disks>${highwater.soak.disks}</highwater.soak.disks>
             <highwater.soak.faults>${highwater.soak.faults}</highwater.soak.faults>

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.highwater.broker.net.Loopback;
-import io.highwater.itests.rig.KafkaReference;
+import io.highwater.itests.rig.Program;
 import io.highwater.itests.rig.ShortLivedJvm;
 import java.io.File;
 import java.io.IOException;
@@ -27,6 +27,7 @@ final class Terminal implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     private final Path home;
+    private final String javaOptions;
     private final List<Process> started = new ArrayList<>();
 
     /** A script that runs, with all that it has printed. */
@@ -58,12 +59,14 @@ final class Terminal implements AutoCloseable {
                 Files.copy(script, bin.resolve(script.getFileName()));
             }
         }
+        javaOptions = ShortLivedJvm.optionFile(Program.HIGHWATER, home);
+        String ofKafka = ShortLivedJvm.optionFile(Program.KAFKA, home);
         for (String line : ManualPage.of("packaging/kafka-tool").names(" (kafka-[a-z-]+\\) class=\\S+)")) {
             String[] nameAndClass = line.split("\\) class=", 2);
             Path tool = Files.writeString(
                     bin.resolve(nameAndClass[0] + ".sh"),
-                    "#!/bin/sh\nexec \"$JAVA_HOME/bin/java\" $KAFKA_OPTS -XX:+UseSerialGC -cp '"
-                            + KafkaReference.classPath() + "' org.apache.kafka.tools." + nameAndClass[1] + " \"$@\"\n");
+                    "#!/bin/sh\nexec \"$JAVA_HOME/bin/java\" $KAFKA_OPTS -XX:+UseSerialGC '" + ofKafka
+                            + "' org.apache.kafka.tools." + nameAndClass[1] + " \"$@\"\n");
             Files.setPosixFilePermissions(tool, PosixFilePermissions.fromString("rwx------"));
         }
         Files.writeString(home.resolve("built"), "1\n"); // marks an installed copy
@@ -91,13 +94,22 @@ final class Terminal implements AutoCloseable {
                 .redirectOutput(output.toFile());
         builder.environment()
                 .putAll(Map.of(
-                        "PATH", home.resolve("bin") + File.pathSeparator + System.getenv("PATH"),
-                        "CURL_HOME", home.toString(),
-                        "HIGHWATER_CACHE", home.resolve("no-class-archive").toString(),
-                        "HIGHWATER_HEAP", "256m",
-                        "CLASSPATH", System.getProperty("java.class.path"),
-                        "JAVA_HOME", System.getProperty("java.home"),
-                        "KAFKA_OPTS", ShortLivedJvm.OPTIONS + " -Djdk.net.hosts.file=" + home.resolve("hosts")));
+                        "PATH",
+                        home.resolve("bin") + File.pathSeparator + System.getenv("PATH"),
+                        "CURL_HOME",
+                        home.toString(),
+                        "HIGHWATER_CACHE",
+                        home.resolve("no-class-archive").toString(),
+                        "HIGHWATER_HEAP",
+                        "256m",
+                        "CLASSPATH",
+                        System.getProperty("java.class.path"),
+                        "JAVA_HOME",
+                        System.getProperty("java.home"),
+                        "JAVA_OPTS",
+                        javaOptions,
+                        "KAFKA_OPTS",
+                        ShortLivedJvm.OPTIONS + " -Djdk.net.hosts.file=" + home.resolve("hosts")));
         Process process = builder.start();
         process.getOutputStream().close();
         started.add(process);

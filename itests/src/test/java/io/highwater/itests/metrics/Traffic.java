@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -21,6 +22,8 @@ import org.awaitility.Awaitility;
  * values. Runs until it is closed.
  */
 final class Traffic implements AutoCloseable {
+    private static final Duration PAUSE = Duration.ofMillis(50);
+
     private final Background<Void> writing;
     private final List<Background<Void>> reading = new ArrayList<>();
     private final Set<String> groupsReading = ConcurrentHashMap.newKeySet();
@@ -33,11 +36,11 @@ final class Traffic implements AutoCloseable {
     Traffic(String servers, Admin admin, String topic) throws InterruptedException {
         causeError(admin);
         writing = new Background<>(() -> {
-            try (KafkaProducer<String, String> producer =
-                    Clients.producer(servers, Map.of("acks", "all", "linger.ms", "20"))) {
+            try (KafkaProducer<String, String> producer = Clients.producer(servers, Map.of("acks", "all"))) {
                 while (!over) {
                     var unused = producer.send(new ProducerRecord<>(topic, "a record"));
                     producer.flush();
+                    LockSupport.parkNanos(PAUSE.toNanos());
                 }
             }
             return null;

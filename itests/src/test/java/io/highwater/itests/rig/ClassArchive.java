@@ -7,13 +7,17 @@ import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
 import org.apache.kafka.common.utils.Utils;
 
 /**
@@ -24,7 +28,12 @@ final class ClassArchive {
     private static final Path ALL = Path.of("target", "class-archives").toAbsolutePath();
 
     /** An archive costs what it saves in about this many starts, so a short run of tests makes none. */
-    private static final int MIN_STARTS = 12;
+    private static final int MIN_STARTS = Integer.getInteger("highwater.archive.after", 12);
+
+    /** Jars of which commands, and nodes with other work than the training, need many more classes. */
+    private static final Pattern WHOLE = Pattern.compile(
+            "(wire|storage|replication|control-plane|coordination|broker-server|console|jackson-databind|vertx-core"
+                    + "|kafka-(clients|tools|raft|metadata|group-coordinator))-[\\d.]+jar");
 
     private static final Map<Program, Integer> STARTS = new ConcurrentHashMap<>();
 
@@ -98,6 +107,7 @@ final class ClassArchive {
             Clients.readValues(broker.address(), "training");
             broker.node().stop();
         }
+        Files.write(classes, classesOfWholeJars(), StandardOpenOption.APPEND);
         Path unfinished = folder.resolve("unfinished.jsa");
         ShortLivedJvm.output(
                 ShortLivedJvm.command(
@@ -108,6 +118,21 @@ final class ClassArchive {
                 0);
         Files.move(unfinished, file(program));
         Utils.delete(folder.resolve("node-1").toFile());
+    }
+
+    private List<String> classesOfWholeJars() throws IOException {
+        List<String> names = new ArrayList<>();
+        for (String jar : jars) {
+            if (WHOLE.matcher(new File(jar).getName()).matches()) {
+                try (ZipFile zip = new ZipFile(jar)) {
+                    zip.stream()
+                            .map(ZipEntry::getName)
+                            .filter(name -> name.endsWith(".class") && !name.matches(".*(-|JsonConverter|/shaded/).*"))
+                            .forEach(name -> names.add(name.replace(".class", "")));
+                }
+            }
+        }
+        return names;
     }
 
     private Path file(Program program) {

@@ -22,7 +22,8 @@ public final class LaunchedCluster implements AutoCloseable {
     public LaunchedCluster(Path home, int nodes, String javaOptions) throws IOException {
         this.home = home;
         this.nodes = nodes;
-        this.javaOptions = javaOptions;
+        this.javaOptions =
+                ShortLivedJvm.optionFile(Program.HIGHWATER, Files.createDirectories(home)) + " " + javaOptions;
         this.basePort = freeRange(nodes * PORTS_PER_NODE);
         Path bin = Files.createDirectories(home.resolve("bin"));
         try (Stream<Path> scripts = Files.list(Path.of("../bin"))) {

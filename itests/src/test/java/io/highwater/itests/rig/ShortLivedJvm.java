@@ -3,6 +3,7 @@ package io.highwater.itests.rig;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,6 +24,14 @@ public final class ShortLivedJvm {
         command.addAll(new ClassArchive(classPath).options());
         command.addAll(List.of(arguments));
         return command;
+    }
+
+    /** For a script that starts the JVM: one option, which names a file with class path and {@link ClassArchive}. */
+    public static String optionFile(Program program, Path directory) throws IOException {
+        ClassArchive.makeIfDue(program);
+        List<String> quoted = new ClassArchive(program.classPath())
+                .options().stream().map(option -> '"' + option + '"').toList();
+        return "@" + Files.write(directory.resolve(program + ".options"), quoted);
     }
 
     /** Runs a command, which must end with this status, and returns what it has printed. */

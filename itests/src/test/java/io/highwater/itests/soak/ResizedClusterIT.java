@@ -120,7 +120,7 @@ class ResizedClusterIT {
     private List<Future<?>> startClients(Admin admin) {
         List<Future<?>> clients = new ArrayList<>();
         for (int number = 0; number < TELLERS; number++) {
-            tellers.add(new Teller(servers, TOPIC, PARTITIONS, 1_000, number, pause));
+            tellers.add(new Teller(servers, TOPIC, PARTITIONS, 1_000, number, pause).pacedBy(Duration.ofMillis(200)));
             clients.add(threads.submit(tellers.get(number)));
         }
         clients.add(threads.submit(this::consume));

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CyclicBarrier;
+import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
@@ -30,6 +31,7 @@ final class Teller implements Runnable {
     private final Random random;
     private final CyclicBarrier pause;
     private final Map<String, Object> settings = new HashMap<>();
+    private Duration openFor = Duration.ZERO;
     private long transfers;
     private volatile boolean pausing;
     private volatile boolean stopped;
@@ -55,6 +57,12 @@ final class Teller implements Runnable {
         settings.put("transactional.id", "teller-" + number);
         settings.put("max.block.ms", "60000");
         settings.put("request.timeout.ms", "10000");
+    }
+
+    /** Keeps each transaction open for this time, which leaves the brokers the processor. Before {@link #run}. */
+    Teller pacedBy(Duration time) {
+        openFor = time;
+        return this;
     }
 
     /** After the present transfer. */
@@ -100,6 +108,7 @@ final class Teller implements Runnable {
         int to = (from + 1 + random.nextInt(accounts - 1)) % accounts;
         producer.beginTransaction();
         send(producer, from, new Transfer(id, -amount));
+        LockSupport.parkNanos(openFor.toNanos());
         send(producer, to, new Transfer(id, amount));
         if (random.nextInt(10) == 0) {
             producer.flush();
