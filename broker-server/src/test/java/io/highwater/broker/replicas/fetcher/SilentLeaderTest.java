@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.highwater.replication.health.FollowerLinks;
 import java.io.IOException;
 import java.net.SocketException;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -89,6 +90,22 @@ class SilentLeaderTest extends FetchersFixture {
 
         assertThat(leader.connections).isOne();
         assertThat(partition.logEndOffset()).isOne();
+    }
+
+    @Test
+    void aLeaderIsReachableAgainWhileALargeResponseArrives() throws IOException {
+        follow(LEADER, EPOCH);
+        leader.nextFetch();
+        pass(2_000);
+        assertIsReset();
+        leader.nextFetch();
+        byte[] response = leader.frame(answer(records(0, "a".repeat(2 * FollowerLinks.LARGE_BYTES)), 1));
+
+        send(response, 0, 20);
+        assertThat(fetchers.unreachableLeaders()).containsExactly(LEADER);
+        send(response, 20, FollowerLinks.LARGE_BYTES);
+
+        await().until(() -> fetchers.unreachableLeaders().isEmpty());
     }
 
     @Test
