@@ -25,6 +25,10 @@
       <groupId>org.junit.platform</groupId>
       <artifactId>junit-platform-launcher</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.springframework.kafka</groupId>
+      <artifactId>spring-kafka-test</artifactId>
+    </dependency>
   </dependencies>
 
   <build>
@@ -47,22 +51,12 @@
 
   <profiles>
     <profile>
-      <id>kafka</id>
-      <activation><property><name>product</name><value>kafka</value></property></activation>
-      <dependencies>
-        <dependency>
-          <groupId>org.springframework.kafka</groupId>
-          <artifactId>spring-kafka-test</artifactId>
-        </dependency>
-      </dependencies>
-    </profile>
-    <profile>
       <id>highwater</id>
       <activation><property><name>product</name><value>highwater</value></property></activation>
       <dependencies>
         <dependency>
           <groupId>io.highwater</groupId>
-          <artifactId>highwater-testkit</artifactId>
+          <artifactId>highwater-spring-kafka-test</artifactId>
           <version>${highwater.version}</version>
         </dependency>
       </dependencies>

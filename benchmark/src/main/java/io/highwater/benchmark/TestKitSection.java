@@ -23,9 +23,18 @@ record TestKitSection(double length, Path project, Path logs, ProgressLines prog
     private static final int ROUNDS = 3;
 
     /** The last run gives the figure for a later cluster. */
-    private static final int RUNS_IN_JVM = 3;
+    private static final int RUNS_IN_JVM = 2;
 
     private static final long MAX_MINUTES = 15;
+
+    private static final List<Scenario> SCENARIOS = List.of(
+            new Scenario("JUnit", "PlainTest", "PlainTest"),
+            new Scenario("Spring Boot", "SpringTest", "SpringTest"),
+            new Scenario("JUnit, three brokers", "ThreeBrokersTest", "ThreeBrokersTest"),
+            new Scenario("JUnit, @HighwaterCluster", "PlainTest", "KitTest"));
+
+    /** With its test class for each product. */
+    private record Scenario(String name, String onKafka, String onHighwater) {}
 
     List<FigureRow> run() throws Exception {
         progress.print(NAME + ": building the test kit and the tests");
@@ -33,10 +42,10 @@ record TestKitSection(double length, Path project, Path logs, ProgressLines prog
         Alternation turns = new Alternation(0, 0, (int) Math.ceil(ROUNDS * length), 0);
         Alternation.RoundListener listener = (phase, percent) -> progress.printIfDue(NAME + ": " + percent + " %");
         List<FigureRow> rows = new ArrayList<>();
-        for (String test : List.of("PlainTest", "SpringTest")) {
+        for (Scenario each : SCENARIOS) {
             rows.addAll(FigureRow.of(
-                    test.equals("PlainTest") ? "JUnit, three brokers" : "Spring Boot, three brokers",
-                    turns.run(() -> turn("kafka", test), () -> turn("highwater", test), listener)));
+                    each.name,
+                    turns.run(() -> turn("kafka", each.onKafka), () -> turn("highwater", each.onHighwater), listener)));
         }
         rows.addAll(FigureRow.alone("reset()", turns.alone(() -> turn("highwater", "ResetTest"), listener)));
         return rows;

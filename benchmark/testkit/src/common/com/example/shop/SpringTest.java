@@ -7,7 +7,7 @@ import org.springframework.kafka.test.context.EmbeddedKafka;
 import org.springframework.test.annotation.DirtiesContext;
 
 @SpringBootTest(properties = "spring.kafka.consumer.auto-offset-reset=earliest")
-@EmbeddedKafka(count = 3, topics = "orders", partitions = 1, brokerProperties = PlainTest.STAYS_ALIVE)
+@EmbeddedKafka(topics = "orders", partitions = 1)
 @DirtiesContext
 class SpringTest {
     @Test

@@ -4,10 +4,11 @@ import io.highwater.testkit.HighwaterCluster;
 import io.highwater.testkit.HighwaterTestCluster;
 import org.junit.jupiter.api.Test;
 
-@HighwaterCluster(brokers = 3, topics = "orders", partitions = 1)
-class PlainTest {
+@HighwaterCluster(topics = "orders", partitions = 1)
+class KitTest {
     @Test
     void firstRecord(HighwaterTestCluster cluster) {
+        Timing.printServing();
         PlainClients.writeAndRead(cluster.bootstrapServers(), Timing::printFirstRecord);
     }
 }
