@@ -5,14 +5,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Shortens the first start in a JVM, unless {@code -Dhighwater.testkit.preload=false}. Any thread. */
 final class FirstStart {
-    private static final boolean IS_ON = !"false".equalsIgnoreCase(System.getProperty("highwater.testkit.preload"));
+    private static final String ENABLED = "highwater.testkit.preload";
     private static final AtomicBoolean IS_PREPARED = new AtomicBoolean();
 
     private FirstStart() {}
 
     /** Returns at once. The earlier it is called, the more it saves. */
     static void prepare() {
-        if (IS_ON && !IS_PREPARED.getAndSet(true)) {
+        if (Switches.isOn(ENABLED) && !IS_PREPARED.getAndSet(true)) {
             aside(() -> {
                 CompilerDirective.add(); // before that code gets hot
                 ClassPreloading.START.begin();
@@ -20,8 +20,15 @@ final class FirstStart {
         }
     }
 
+    /** The {@link ChildJvm} has no optimising compiler. */
+    static void prepareInChild() {
+        if (Switches.isOn(ENABLED) && !IS_PREPARED.getAndSet(true)) {
+            ClassPreloading.START.begin();
+        }
+    }
+
     static void onServing() {
-        if (IS_ON) {
+        if (Switches.isOn(ENABLED)) {
             ClassPreloading.FIRST_RECORD.begin();
         }
     }

@@ -29,6 +29,11 @@ final class RelocatedClasses {
         return prefix.isEmpty() ? value : KAFKA.matcher(value).replaceAll(Matcher.quoteReplacement(prefix) + "$0");
     }
 
+    /** Whether this is the published jar. */
+    static boolean areMoved() {
+        return !PREFIX.isEmpty();
+    }
+
     /** The name that a package has here. */
     static String ofPackage(String name) {
         return UNMOVED.matcher(name).lookingAt() ? name : PREFIX + name;

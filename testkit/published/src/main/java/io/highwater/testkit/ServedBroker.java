@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cglib.proxy.Enhancer;
 import org.springframework.cglib.proxy.Factory;
@@ -39,13 +40,14 @@ final class ServedBroker {
     static final String NO_ZOOKEEPER = "highwater-has-no-zookeeper.invalid:2181";
 
     private final SpringBroker spring;
-    private final HighwaterTestCluster cluster;
+    private final PlainBrokers cluster;
 
-    ServedBroker(SpringBroker spring, HighwaterTestCluster cluster) {
+    ServedBroker(SpringBroker spring, PlainBrokers cluster) {
         this.spring = spring;
         this.cluster = cluster;
         int[] ports = spring.ports();
-        Arrays.setAll(ports, index -> ports[index] == 0 ? portOf(broker(index).address()) : ports[index]);
+        Arrays.setAll(
+                ports, index -> ports[index] == 0 ? portOf(cluster.addresses().get(index)) : ports[index]);
         spring.setStarted(true);
     }
 
@@ -57,7 +59,7 @@ final class ServedBroker {
     }
 
     String addresses() {
-        return spring.usesZooKeeper() ? addressesByPorts(spring) : cluster.bootstrapServers();
+        return spring.usesZooKeeper() ? addressesByPorts(spring) : String.join(",", cluster.addresses());
     }
 
     void close() {
@@ -70,11 +72,11 @@ final class ServedBroker {
     Object call(String method, @Nullable Object argument) {
         switch (method) {
             case START, END -> {} // Spring calls these for each bean, but the cluster has another owner
-            case "restart" -> broker(index(argument)).start();
+            case "restart" -> cluster.start(index(argument));
             case "bounce" ->
-                cluster.brokers().stream()
-                        .filter(broker -> portOf(broker.address()) == portOf(String.valueOf(argument)))
-                        .forEach(TestBroker::stop);
+                indexes()
+                        .filter(index -> portOf(cluster.addresses().get(index)) == portOf(String.valueOf(argument)))
+                        .forEach(cluster::stop);
             default -> {
                 return get(method, argument);
             }
@@ -89,16 +91,15 @@ final class ServedBroker {
                 Object[] all = ReflectionTestUtils.invokeMethod(spring.instance(), "getBrokerAddresses");
                 yield Objects.requireNonNull(all)[index(argument)];
             }
-            case "getKafkaServer" -> asKafkaServer(broker(index(argument)));
-            case "getKafkaServers" ->
-                cluster.brokers().stream().map(this::asKafkaServer).toList();
+            case "getKafkaServer" -> asKafkaServer(index(argument));
+            case "getKafkaServers" -> indexes().mapToObj(this::asKafkaServer).toList();
             case "getZookeeperConnectionString" -> NO_ZOOKEEPER;
             default -> throw onlyOfKafka(method);
         };
     }
 
     /** One that can only be stopped and started, as tests of outages do. */
-    private Object asKafkaServer(TestBroker broker) {
+    private Object asKafkaServer(int index) {
         Enhancer subclass = new Enhancer();
         subclass.setSuperclass(ClassUtils.resolveClassName(
                 "kafka.server.KafkaServer", spring.springClass().getClassLoader()));
@@ -107,8 +108,8 @@ final class ServedBroker {
         Factory server = (Factory) new ObjenesisStd().newInstance(type);
         server.setCallback(0, (MethodInterceptor) (self, method, arguments, inherited) -> {
             switch (method.getName()) {
-                case "startup" -> broker.start();
-                case "shutdown" -> broker.stop();
+                case "startup" -> cluster.start(index);
+                case "shutdown" -> cluster.stop(index);
                 case "awaitShutdown" -> {} // stop() has waited
                 case "equals", "hashCode", "toString" -> {
                     return inherited.invokeSuper(self, arguments);
@@ -120,8 +121,8 @@ final class ServedBroker {
         return server;
     }
 
-    private TestBroker broker(int index) {
-        return cluster.brokers().get(index);
+    private IntStream indexes() {
+        return IntStream.range(0, cluster.addresses().size());
     }
 
     private static int index(@Nullable Object argument) {

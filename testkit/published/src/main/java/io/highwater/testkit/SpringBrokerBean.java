@@ -51,7 +51,7 @@ final class SpringBrokerBean {
                         : subclass.create(
                                 new Class<?>[] {int.class, boolean.class, int.class, String[].class},
                                 new Object[] {count, false, partitions, topics}));
-        broker.setCallback(0, interceptor(new ServedBroker(new SpringBroker(broker), cluster)));
+        broker.setCallback(0, interceptor(new ServedBroker(new SpringBroker(broker), new PlainBrokers.Here(cluster))));
         return broker;
     }
 

@@ -28,6 +28,13 @@ public final class SpringBrokerCalls {
         return ServedBroker.METHODS.contains(method);
     }
 
+    /** A broker will be needed soon. Returns at once. */
+    public static void prepare() {
+        if (Switches.isOn(ENABLED)) {
+            ChildBrokers.prepare();
+        }
+    }
+
     /** Carries out a method of Spring's broker, which has one argument at most. */
     public static @Nullable Object call(Object broker, String method, @Nullable Object argument) {
         SpringBroker spring = new SpringBroker(broker);
@@ -58,7 +65,7 @@ public final class SpringBrokerCalls {
 
     private static void start(SpringBroker spring) {
         SpringBrokerSettings settings = new SpringBrokerSettings(spring);
-        ServedBroker served = new ServedBroker(spring, settings.builder().start());
+        ServedBroker served = new ServedBroker(spring, ChildBrokers.startAnywhere(settings.plan()));
         RUNNING.put(spring.instance(), served);
         System.getProperties().putAll(systemProperties(spring, served));
         // Not by a logger, whose level could hide it.

@@ -29,13 +29,13 @@ final class SpringBrokerSettings {
 
     private final SpringBroker spring;
     private final Map<String, String> settings;
-    private final HighwaterTestCluster.Builder builder = HighwaterTestCluster.builder();
+    private final ClusterPlan plan = new ClusterPlan();
     private final List<String> unused = new ArrayList<>();
 
     SpringBrokerSettings(SpringBroker spring) {
         this.spring = spring;
         this.settings = spring.settings();
-        builder.brokers(spring.count()).firstId(0);
+        plan.brokers(spring.count(), 0);
         if (spring.usesZooKeeper()) {
             asWithZooKeeper();
         } else {
@@ -45,12 +45,12 @@ final class SpringBrokerSettings {
         setDefault("num.partitions", spring.partitions());
         setDefault("offsets.topic.num.partitions", spring.count());
         setDefault("transaction.state.log.num.partitions", spring.count());
-        settings.forEach(builder::config);
-        spring.topics().forEach(topic -> builder.topic(topic, spring.partitions()));
+        settings.forEach(plan::config);
+        spring.topics().forEach(topic -> plan.topic(topic, spring.partitions()));
     }
 
-    HighwaterTestCluster.Builder builder() {
-        return builder;
+    ClusterPlan plan() {
+        return plan;
     }
 
     /** What the test has asked for, and does not get. */
@@ -60,7 +60,7 @@ final class SpringBrokerSettings {
 
     private void asWithZooKeeper() {
         if (spring.count() == 1 && settings.getOrDefault("broker.id", "").matches("\\d{1,9}")) {
-            builder.firstId(Integer.parseInt(settings.remove("broker.id")));
+            plan.brokers(1, Integer.parseInt(settings.remove("broker.id")));
         }
         setDefault("controlled.shutdown.enable", spring.controlledShutdown());
         setDefault("default.replication.factor", spring.count());
@@ -102,7 +102,7 @@ final class SpringBrokerSettings {
         String listeners = settings.get(LISTENERS);
         if (listeners == null) {
             for (int index = 0; index < ports.length; index++) {
-                builder.config(index + 1, LISTENERS, name + "://localhost:" + ports[index]);
+                plan.config(index + 1, LISTENERS, name + "://localhost:" + ports[index]);
             }
             return;
         }

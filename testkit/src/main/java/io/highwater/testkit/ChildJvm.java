@@ -1,0 +1,94 @@
+package io.highwater.testkit;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** A process that runs {@link ChildMain}. Its log goes to this JVM's standard error. Any thread. */
+final class ChildJvm {
+    /** Longer than all limits of a start together. Then the child is killed. */
+    private static final long MAX_RESPONSE_MINUTES = 3;
+
+    private final Path directory = Files.createTempDirectory("highwater-");
+    private final Process process;
+
+    /** Of the one request that may be open; it has no words if the child has ended. */
+    private volatile CompletableFuture<List<String>> response = new CompletableFuture<>();
+
+    private volatile boolean hasEnded;
+
+    ChildJvm() throws IOException {
+        try {
+            process = ChildCommand.of(directory).redirectErrorStream(true).start();
+        } catch (IOException e) {
+            Directories.delete(directory);
+            throw e;
+        }
+        Thread output = new Thread(this::readOutput, "highwater-child-output");
+        output.setDaemon(true);
+        output.start();
+    }
+
+    boolean isAlive() {
+        return !hasEnded && process.isAlive();
+    }
+
+    long pid() {
+        return process.pid();
+    }
+
+    /**
+     * Waits for the response, also after an interrupt.
+     *
+     * @throws IllegalStateException if the child refuses
+     * @throws UncheckedIOException if it has ended
+     */
+    synchronized List<String> ask(String verb, List<String> words) {
+        response = new CompletableFuture<>();
+        try {
+            process.getOutputStream().write(ChildLines.of(verb, words));
+            process.getOutputStream().flush();
+            List<String> said = hasEnded
+                    ? List.of()
+                    : response.completeOnTimeout(List.of(), MAX_RESPONSE_MINUTES, TimeUnit.MINUTES)
+                            .join();
+            if (said.isEmpty()) {
+                throw new IOException("no response to " + verb);
+            }
+            if (!said.get(0).equals(ChildMain.DONE)) {
+                throw new IllegalStateException(said.get(1));
+            }
+            return said.subList(1, said.size());
+        } catch (IOException e) {
+            process.destroyForcibly();
+            throw new UncheckedIOException("the brokers' process " + pid() + " has ended, or did not respond", e);
+        }
+    }
+
+    private void readOutput() {
+        try (BufferedReader output = process.inputReader(StandardCharsets.UTF_8)) {
+            for (String line = output.readLine(); line != null; line = output.readLine()) {
+                if (line.indexOf(ChildLines.MARK) < 0) {
+                    System.err.println(line);
+                } else {
+                    response.complete(ChildLines.words(line));
+                }
+            }
+        } catch (IOException killed) {
+            // It is reported below.
+        }
+        hasEnded = true;
+        response.complete(List.of());
+        System.err.println("The process " + pid() + " with Highwater's brokers has ended with the status "
+                + process.onExit().join().exitValue());
+        if (Files.exists(directory)) {
+            Directories.delete(directory);
+        }
+    }
+}

@@ -1,0 +1,86 @@
+package io.highwater.testkit;
+
+import io.highwater.broker.thread.Threads;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** The program of the {@link ChildJvm}. It ends with its input, so also if its parent is killed. */
+final class ChildMain {
+    static final String CREATE = "create";
+    static final String START = "start";
+    static final String STOP = "stop";
+    static final String CLOSE = "close";
+    static final String DONE = "done";
+    private static final String REFUSED = "refused";
+
+    /** For ending the clusters, so that their files can be deleted. */
+    private static final long MAX_END_SECONDS = 10;
+
+    private final Map<String, PlainBrokers> clusters = new HashMap<>();
+    private final ExecutorService worker = Executors.newSingleThreadExecutor(Threads.named("highwater-child"));
+    private int created;
+
+    private ChildMain() {}
+
+    /** The argument is its own temporary directory, which it deletes. */
+    public static void main(String[] arguments) throws IOException {
+        FirstStart.prepareInChild();
+        ChildMain child = new ChildMain();
+        Runtime.getRuntime().addShutdownHook(Threads.create("highwater-end", () -> child.end(Path.of(arguments[0]))));
+        try (BufferedReader requests = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
+            requests.lines().forEach(line -> child.worker.execute(() -> child.answer(ChildLines.words(line))));
+        } finally {
+            System.exit(0);
+        }
+    }
+
+    private void answer(List<String> request) {
+        byte[] response;
+        try {
+            response = ChildLines.of(DONE, run(request.get(0), request.subList(1, request.size())));
+        } catch (RuntimeException | AssertionError | LinkageError e) {
+            response = ChildLines.of(REFUSED, List.of(e.toString()));
+        }
+        System.err.writeBytes(response); // the stream of the log, so that their lines do not mix
+        System.err.flush();
+    }
+
+    private List<String> run(String verb, List<String> words) {
+        if (verb.equals(CREATE)) {
+            PlainBrokers brokers = new PlainBrokers.Here(new ClusterPlan(words).start());
+            String id = Integer.toString(++created);
+            clusters.put(id, brokers);
+            return Stream.concat(Stream.of(id), brokers.addresses().stream()).toList();
+        }
+        PlainBrokers brokers = Objects.requireNonNull(clusters.get(words.get(0)), "the cluster is closed");
+        switch (verb) {
+            case START -> brokers.start(Integer.parseInt(words.get(1)));
+            case STOP -> brokers.stop(Integer.parseInt(words.get(1)));
+            case CLOSE -> {
+                clusters.remove(words.get(0));
+                brokers.close();
+            }
+            default -> throw new IllegalArgumentException(verb);
+        }
+        return List.of();
+    }
+
+    private void end(Path directory) {
+        CompletableFuture.runAsync(() -> clusters.values().forEach(PlainBrokers::close), worker)
+                .orTimeout(MAX_END_SECONDS, TimeUnit.SECONDS)
+                .whenComplete((done, failure) -> Directories.delete(directory))
+                .join();
+    }
+}
