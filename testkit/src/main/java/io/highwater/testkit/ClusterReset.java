@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
@@ -19,6 +20,7 @@ import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.UserScramCredentialAlteration;
 import org.apache.kafka.clients.admin.UserScramCredentialDeletion;
+import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
@@ -105,6 +107,8 @@ final class ClusterReset {
     private void deleteGroups() {
         new EndedMembers(cluster.brokers(), members).remove();
         List<String> groups = await(admin.listGroups().all(), "list the groups").stream()
+                // The coordinator logs an error for a share group that has members.
+                .filter(group -> !group.groupState().equals(Optional.of(GroupState.STABLE)))
                 .map(GroupListing::groupId)
                 .toList();
         admin.deleteConsumerGroups(groups)

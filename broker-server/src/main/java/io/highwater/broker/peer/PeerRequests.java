@@ -49,9 +49,12 @@ public final class PeerRequests implements AutoCloseable {
     private final EventLoopGroup loops;
     private final PeerConnector peers;
     private final PeerConnection.Limits limits;
-    private final NetClient client;
+
     private final Map<Integer, Link> links = new ConcurrentHashMap<>();
     private volatile boolean closed;
+
+    /** Made at the first use, which a single broker never has. Guarded by this. */
+    private @Nullable NetClient client;
 
     /**
      * Connects to nobody yet.
@@ -88,7 +91,6 @@ public final class PeerRequests implements AutoCloseable {
         int timeoutMs = config.getInt("request.timeout.ms");
         this.limits =
                 new PeerConnection.Limits("broker-" + config.nodeId() + "-" + purpose, maxResponseBytes, timeoutMs);
-        this.client = vertx.createNetClient(new NetClientOptions().setTcpNoDelay(true));
     }
 
     /**
@@ -111,7 +113,18 @@ public final class PeerRequests implements AutoCloseable {
     public void close() {
         closed = true;
         links.values().forEach(link -> link.context.runOnContext(nothing -> link.failed(new IOException("closed"))));
-        var unused = client.close();
+        synchronized (this) {
+            if (client != null) {
+                var unused = client.close();
+            }
+        }
+    }
+
+    private synchronized NetClient client() {
+        if (client == null) {
+            client = vertx.createNetClient(new NetClientOptions().setTcpNoDelay(true));
+        }
+        return client;
     }
 
     /** They are slices of a frame, which is released before the caller may have seen them. */
@@ -208,7 +221,7 @@ public final class PeerRequests implements AutoCloseable {
                 failed(new IOException("the address of broker " + brokerId + " is unknown"));
                 return;
             }
-            peers.connect(client, context, address.get(), limits, timeouts).onComplete(connected -> {
+            peers.connect(client(), context, address.get(), limits, timeouts).onComplete(connected -> {
                 if (connected.succeeded()) {
                     askForVersions(connected.result());
                 } else if (LinkTimeouts.isTimeout(connected.cause())

@@ -90,7 +90,9 @@ class ClearIT {
         String servers = cluster.bootstrapServers();
         var builder = new StreamsBuilder();
         builder.stream("in", Consumed.with(Serdes.String(), Serdes.String()))
-                .toTable(Materialized.<String, String>as(Stores.inMemoryKeyValueStore("last")))
+                .toTable(Materialized.<String, String>as(Stores.inMemoryKeyValueStore("last"))
+                        .withKeySerde(Serdes.String())
+                        .withValueSerde(Serdes.String()))
                 .toStream()
                 .to("out");
         var settings = new StreamsConfig(Map.of(
