@@ -15,7 +15,7 @@ isolate() { # MAX_SECONDS FOLDER
     [ -f "${2:-}/SHA256SUMS" ] || { sed -n '2,/^[^#]/s/^# //p' "$0" >&2; exit 2; }
     release=$(readlink -f "$2")
     if [ $$ != 1 ]; then
-        exec timeout -s KILL "$1" unshare --net --mount --pid --fork --kill-child --mount-proc "$(readlink -f "$0")" "$release" "${@:3}"
+        exec timeout --foreground -s KILL "$1" unshare --net --mount --pid --fork --kill-child --mount-proc "$(readlink -f "$0")" "$release" "${@:3}"
     fi
     version=$("$tests/../version")
     ip link set lo up
