@@ -70,6 +70,11 @@ public final class RetryWait {
         return done.future();
     }
 
+    /** As {@link #until}, but never shortened: for a refusal that makes some clients fail. */
+    public static Future<Void> inFull(Delays delays, ApiRequest request, Future<?> event) {
+        return new RetryWait(delays).until(request, event);
+    }
+
     /** As {@link #until}, for a condition that is checked again and again. */
     public Future<Void> untilTrue(ApiRequest request, BooleanSupplier condition) {
         return untilConfirmed(request, () -> Future.succeededFuture(condition.getAsBoolean()));

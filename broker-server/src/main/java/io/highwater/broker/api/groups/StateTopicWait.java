@@ -47,9 +47,11 @@ public final class StateTopicWait {
         if (existed || !topic.isExpected()) {
             return first;
         }
+        // A client that has given the request up may be in a later transaction by now.
+        Supplier<Future<@Nullable ApiMessage>> again =
+                () -> request.client().closed().isComplete() ? first : handler.get();
         return first.compose(refusal -> forCreation.untilTrue(request, () -> exists(topic) || !topic.isExpected()))
-                .compose(
-                        ended -> exists(topic) ? RetryWait.then(whenServing(request, topic), request, handler) : first);
+                .compose(ended -> exists(topic) ? RetryWait.then(whenServing(request, topic), request, again) : first);
     }
 
     private Future<?> whenServing(ApiRequest request, StateTopicCreation topic) {

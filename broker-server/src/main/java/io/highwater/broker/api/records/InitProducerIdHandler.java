@@ -2,6 +2,7 @@ package io.highwater.broker.api.records;
 
 import io.highwater.broker.api.ApiHandler;
 import io.highwater.broker.api.ApiRequest;
+import io.highwater.broker.api.RetryWait;
 import io.highwater.controlplane.access.Access;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class InitProducerIdHandler implements ApiHandler<InitProducerIdRequestData> {
     /** Without a controller, or on a broker that the cluster has unregistered, there may never be an id. */
-    static final long LONGEST_WAIT_MS = 2_000;
+    static final long LONGEST_WAIT_MS = RetryWait.MAX_MS;
 
     private final ProducerIds ids;
     private final Coordinator coordinator;

@@ -58,7 +58,7 @@ final class ProduceHandler implements ApiHandler<ProduceRequestData> {
     private final Executor workers;
     private final TransactionCheck transactions;
     private final ProducerAdmission admission;
-    private final RetryWait forLeaders;
+    private final Delays delays;
     private final RefusedBatches refusedBatches = new RefusedBatches();
 
     /**
@@ -74,7 +74,7 @@ final class ProduceHandler implements ApiHandler<ProduceRequestData> {
             TransactionCheck transactions,
             ProducerAdmission admission,
             Delays delays) {
-        this.forLeaders = new RetryWait(delays);
+        this.delays = delays;
         this.admission = admission;
         this.transactions = transactions;
         this.partitions = partitions;
@@ -207,7 +207,7 @@ final class ProduceHandler implements ApiHandler<ProduceRequestData> {
                 TopicView known = now.topic(of.name(), of.topicId());
                 Future<Void> applied =
                         partitions.becomingLeader(known == null ? null : now.partition(known.id(), index));
-                leading = applied == null ? null : forLeaders.until(request, applied);
+                leading = applied == null ? null : RetryWait.inFull(delays, request, applied);
             }
             return leading == null ? Future.succeededFuture(refusal) : leading.map(refusal);
         }

@@ -25,11 +25,11 @@ public final class TransactionEndWait {
     private static final short CONCURRENT = Errors.CONCURRENT_TRANSACTIONS.code();
 
     private final TransactionCoordination transactions;
-    private final RetryWait forMarkers;
+    private final Delays delays;
 
     public TransactionEndWait(TransactionCoordination transactions, Delays delays) {
         this.transactions = transactions;
-        this.forMarkers = new RetryWait(delays);
+        this.delays = delays;
     }
 
     /** Wraps the handlers with which a client begins a transaction. */
@@ -49,7 +49,7 @@ public final class TransactionEndWait {
             Future<Void> ended = Future.fromCompletionStage(transactions.whenEnded(id, RetryWait.MAX_MS));
             // A client that has given the request up may be in a later transaction by now.
             return RetryWait.then(
-                    forMarkers.until(request, ended),
+                    RetryWait.inFull(delays, request, ended),
                     request,
                     () -> ended.isComplete() && !request.client().closed().isComplete() ? handler.get() : first);
         });
