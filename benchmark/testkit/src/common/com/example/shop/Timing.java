@@ -3,7 +3,6 @@ package com.example.shop;
 import java.io.PrintWriter;
 import java.lang.management.ManagementFactory;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
-import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
@@ -13,22 +12,12 @@ final class Timing {
     /** Of the current run; 0 for the first. */
     private static volatile long startMs;
 
-    private static volatile long junitStartedMs;
-
     private Timing() {}
 
     /** Arguments: the name of the class, and how often to run it. */
     public static void main(String[] words) {
         for (int run = 0; run < Integer.parseInt(words[1]); run++) {
-            SummaryGeneratingListener results = new SummaryGeneratingListener() {
-                @Override
-                public void executionStarted(TestIdentifier node) {
-                    super.executionStarted(node);
-                    if (node.getParentId().isEmpty()) {
-                        junitStartedMs = nowMs();
-                    }
-                }
-            };
+            SummaryGeneratingListener results = new SummaryGeneratingListener();
             LauncherFactory.create()
                     .execute(
                             LauncherDiscoveryRequestBuilder.request()
@@ -56,7 +45,6 @@ final class Timing {
     static void printServing() {
         if (startMs == 0) {
             print("serves in a new JVM, s", nowMs() / 1000.0);
-            print("of that, after JUnit's start, s", (nowMs() - junitStartedMs) / 1000.0);
         }
     }
 

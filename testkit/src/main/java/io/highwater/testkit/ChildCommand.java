@@ -42,6 +42,10 @@ final class ChildCommand {
         if (Runtime.version().feature() >= 24) {
             command.add("--sun-misc-unsafe-memory-access=allow");
         }
+        // Not in the child's directory: Windows cannot delete a library that is loaded.
+        for (String codec : List.of("-Dorg.xerial.snappy.tempdir=", "-DZstdTempFolder=")) {
+            command.add(codec + System.getProperty("java.io.tmpdir"));
+        }
         for (String name : System.getProperties().stringPropertyNames()) {
             if (PASSED_ON.matcher(name).lookingAt()) {
                 command.add("-D" + name + "=" + System.getProperty(name));

@@ -15,6 +15,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.apache.kafka.common.utils.Utils;
 
 /** The program of the {@link ChildJvm}. It ends with its input, so also if its parent is killed. */
 final class ChildMain {
@@ -50,8 +51,8 @@ final class ChildMain {
         byte[] response;
         try {
             response = ChildLines.of(DONE, run(request.get(0), request.subList(1, request.size())));
-        } catch (RuntimeException | AssertionError | LinkageError e) {
-            response = ChildLines.of(REFUSED, List.of(e.toString()));
+        } catch (RuntimeException | Error e) {
+            response = ChildLines.of(REFUSED, List.of(Utils.stackTrace(e)));
         }
         System.err.writeBytes(response); // the stream of the log, so that their lines do not mix
         System.err.flush();

@@ -6,8 +6,9 @@ import java.util.regex.Pattern;
 
 /** The calls of a {@link HighwaterTestCluster.Builder} as words, so that another JVM can make them. */
 record ClusterPlan(List<String> words) {
-    /** Plugins, logins and TLS can need classes, providers or system properties that only the test's JVM has. */
-    private static final Pattern OF_THE_TEST = Pattern.compile("(?i)class|reporters|assignors|providers|sasl|ssl");
+    /** Logins, TLS and Kafka's plugins can need login modules, providers or system properties of the test's JVM. */
+    private static final Pattern OF_THE_TEST =
+            Pattern.compile("(?i)class(?!ic)|reporters|assignors|providers|sasl|ssl");
 
     private static final String BROKERS = "brokers";
     private static final String TOPIC = "topic";

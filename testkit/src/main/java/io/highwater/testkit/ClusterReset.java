@@ -50,7 +50,7 @@ final class ClusterReset {
         deleteUsers();
         Set<String> emptied = new TopicEmptying(cluster, admin).run();
         topics.onEmptied(emptied);
-        deleteGroups();
+        deleteGroups(MemberConnections.RECONNECT_MS);
         topics.create(declared.stream()
                 .filter(topic -> !emptied.contains(topic.name()))
                 .toList());
@@ -75,7 +75,7 @@ final class ClusterReset {
             }
         }
         topics.delete(names);
-        deleteGroups();
+        deleteGroups(0);
         deleteUsers();
         // Until then a broker may take records for a deleted topic from a client that means a new one of that name.
         cluster.awaitSameMetadata();
@@ -104,8 +104,8 @@ final class ClusterReset {
     }
 
     /** A group with live members stays, without the offsets of deleted topics. */
-    private void deleteGroups() {
-        new EndedMembers(cluster.brokers(), members).remove();
+    private void deleteGroups(long maxReturnMs) {
+        new EndedMembers(cluster.brokers(), members, maxReturnMs).remove();
         List<String> groups = await(admin.listGroups().all(), "list the groups").stream()
                 // The coordinator logs an error for a share group that has members.
                 .filter(group -> !group.groupState().equals(Optional.of(GroupState.STABLE)))

@@ -38,17 +38,20 @@ final class EndedMembers {
 
     private final List<TestBroker> brokers;
     private final MemberConnections connections;
+    private final long maxReturnMs;
     private final long startNanos = System.nanoTime();
 
     /** Why the last pass was not the final one; empty if it was. */
     private String obstacle = "";
 
-    EndedMembers(List<TestBroker> brokers, MemberConnections connections) {
+    /** @param maxReturnMs how long to wait for members that may return */
+    EndedMembers(List<TestBroker> brokers, MemberConnections connections, long maxReturnMs) {
+        this.maxReturnMs = maxReturnMs;
         this.brokers = brokers;
         this.connections = connections;
     }
 
-    /** Waits for coordinators that load, and up to {@link MemberConnections#RECONNECT_MS} for members that may return. */
+    /** Waits for coordinators that load. */
     void remove() {
         Await.until(this::pass, Await.TIMEOUT, () -> "could not remove the members that have ended: " + obstacle);
     }
@@ -58,8 +61,7 @@ final class EndedMembers {
             LockSupport.parkNanos(PAUSE_NANOS);
         }
         obstacle = "";
-        boolean mayWait =
-                TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos) <= MemberConnections.RECONNECT_MS;
+        boolean mayWait = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos) < maxReturnMs;
         for (TestBroker broker : brokers) {
             if (!broker.isRunning() || ClusterInspection.isFenced(brokers, broker.id())) {
                 continue;

@@ -44,7 +44,9 @@ final class InjectedError {
         if (request.body() instanceof MetadataRequestData metadata
                 && (error != Errors.REBOOTSTRAP_REQUIRED || request.version() < REBOOTSTRAP_FROM)) {
             ApiMessage whole = ofWhole(request);
-            metadata.setAllowAutoTopicCreation(false);
+            if (onlyTopic == null) {
+                metadata.setAllowAutoTopicCreation(false);
+            }
             return handler.get()
                     .map(usual -> usual instanceof MetadataResponseData found
                                     && !found.topics().isEmpty()

@@ -170,6 +170,8 @@ final class MemberConnections {
     }
 
     private static boolean waitsOnPurpose(ApiRequest request) {
-        return request.api() == ApiKeys.FETCH || request.api() == ApiKeys.JOIN_GROUP;
+        return request.api() == ApiKeys.FETCH
+                || request.api() == ApiKeys.JOIN_GROUP
+                || request.api() == ApiKeys.SYNC_GROUP;
     }
 }

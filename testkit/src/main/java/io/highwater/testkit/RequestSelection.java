@@ -107,8 +107,8 @@ public final class RequestSelection {
 
     /**
      * Answers the requests with an error instead of passing them to their handler. The error is where a broker puts it:
-     * one of a topic or partition is given for each of them. With {@link #onTopic}, a Fetch or Metadata fails only for that
-     * topic. A Produce with acks=0 has no response and is lost.
+     * one of a topic or partition is given for each of them. With {@link #onTopic}, Fetch and Metadata have it only for that
+     * topic, but the Fetch brings no records at all. A Produce with acks=0 has no response and is lost.
      *
      * @param error Kafka's name of the error, for example {@code "NOT_LEADER_OR_FOLLOWER"}
      * @throws IllegalArgumentException if there is no such error

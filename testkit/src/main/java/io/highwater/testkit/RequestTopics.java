@@ -76,6 +76,7 @@ final class RequestTopics {
                                     in(session, topic.topic(), topic.topicId()).add(one.partition())));
             fetch.forgottenTopicsData()
                     .forEach(topic -> topic.partitions().forEach(in(session, topic.topic(), topic.topicId())::remove));
+            session.values().removeIf(Set::isEmpty);
             return named(session.keySet().stream());
         }
         if (body instanceof ShareFetchRequestData fetch) {

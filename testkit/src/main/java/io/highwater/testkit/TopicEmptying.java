@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -39,7 +38,6 @@ final class TopicEmptying {
 
     /** Returns the names of the topics. */
     Set<String> run() {
-        endTransactions();
         List<TopicPartition> all = ClusterInspection.logs(cluster.brokers()).keySet().stream()
                 .map(TopicIdPartition::topicPartition)
                 .filter(partition -> !Topic.isInternal(partition.topic())
@@ -47,6 +45,9 @@ final class TopicEmptying {
                 .toList();
         Map<TopicPartition, Long> ends = new HashMap<>();
         List<TopicPartition> left = new ArrayList<>(all);
+        left.removeIf(partition -> empty(partition, ends));
+        List<TopicPartition> hadRecords = List.copyOf(left);
+        endTransactions();
         Await.until(
                 () -> {
                     left.removeIf(partition -> empty(partition, ends));
@@ -56,7 +57,7 @@ final class TopicEmptying {
                 () -> "could not empty " + left + ", which needs a leader, all replicas and no open transaction:\n"
                         + cluster.state(left.get(0).topic(), left.get(0).partition()) + "\n"
                         + cluster.describeLastEvents());
-        cluster.brokers().forEach(broker -> checkpoint(broker, all));
+        cluster.brokers().forEach(broker -> checkpoint(broker, hadRecords));
         return all.stream().map(TopicPartition::topic).collect(Collectors.toSet());
     }
 
@@ -65,22 +66,29 @@ final class TopicEmptying {
         if (cluster.partitionCount(Topic.TRANSACTION_STATE_TOPIC_NAME) == 0) {
             return;
         }
-        Set<String> open = openTransactions();
+        long nowMs = System.currentTimeMillis();
+        Set<String> open = openSince(nowMs);
         long startNanos = System.nanoTime();
         while (!open.isEmpty() && System.nanoTime() - startNanos < COMMIT_WAIT_NANOS) {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
-            open.retainAll(openTransactions());
+            open = openSince(nowMs);
         }
         if (!open.isEmpty()) {
             OwnClients.await(admin.fenceProducers(open).all(), "abort the transactions of " + open);
         }
     }
 
-    private Set<String> openTransactions() {
+    /** The ids whose present transaction had begun by this time. */
+    private Set<String> openSince(long timeMs) {
         var ongoing = new ListTransactionsOptions().filterStates(List.of(TransactionState.ONGOING));
-        return OwnClients.await(admin.listTransactions(ongoing).all(), "list the transactions").stream()
+        List<String> ids = OwnClients.await(admin.listTransactions(ongoing).all(), "list the transactions").stream()
                 .map(TransactionListing::transactionalId)
-                .collect(Collectors.toCollection(HashSet::new));
+                .toList();
+        return OwnClients.await(admin.describeTransactions(ids).all(), "describe the transactions").entrySet().stream()
+                .filter(each -> each.getValue().state() == TransactionState.ONGOING
+                        && each.getValue().transactionStartTimeMs().orElse(0) <= timeMs)
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
     }
 
     /**

@@ -42,6 +42,7 @@ class ChildBrokersTest {
         "listeners, SASL_PLAINTEXT://:0, true",
         "listener.security.protocol.map, EXTERNAL:ssl, true",
         "listeners, PLAINTEXT://localhost:0, false",
+        "group.coordinator.rebalance.protocols, classic, false",
         "auto.create.topics.enable, false, false"
     })
     void pluginsLoginsAndTlsStayWithTheTest(String name, String value, boolean stays) {

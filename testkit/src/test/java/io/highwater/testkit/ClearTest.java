@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.junit.jupiter.api.Test;
@@ -56,6 +57,32 @@ class ClearTest {
                     .extracting(TestRecord::value)
                     .containsExactly("new");
             assertThatThrownBy(open::commitTransaction).isInstanceOf(KafkaException.class);
+        }
+    }
+
+    /** The kit never sees it between two transactions: it begins the next before the kit's question is answered. */
+    @Test
+    void aProducerThatGoesOnCommittingIsNotFenced(HighwaterTestCluster cluster) throws Exception {
+        cluster.createTopic("steady", 1);
+        try (var producer = TestClients.producer(cluster, Map.of("transactional.id", "steady"))) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>("steady", "old")).get();
+            Fault question = cluster.requests("LIST_TRANSACTIONS").hold();
+            var emptied =
+                    CompletableFuture.runAsync(() -> new TopicEmptying(cluster, TestClients.admin(cluster)).run());
+            Await.until(() -> question.hits() > 0, Await.TIMEOUT, () -> "the kit has not asked");
+
+            producer.commitTransaction();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>("steady", "new")).get();
+            question.close();
+            emptied.get();
+
+            producer.commitTransaction();
+            assertThat(cluster.awaitRecords("steady", 1))
+                    .extracting(TestRecord::value)
+                    .containsExactly("new");
         }
     }
 

@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -51,7 +50,7 @@ import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What a client has just done is visible. A test that fails after a slow call is skipped instead. */
+/** What a client has just done is visible. A call that has used up a wait promises nothing, so it is not judged. */
 @HighwaterCluster(
         brokers = 3,
         topics = "orders",
@@ -60,13 +59,12 @@ import org.junit.jupiter.api.Test;
             "super.users=User:ANONYMOUS"
         })
 class VisibleChangesTest {
-    /** For all tests, because the brokers remember it too. */
-    private static final AtomicBoolean WAS_SLOW = new AtomicBoolean();
 
     private final HighwaterTestCluster cluster;
     private final List<BrokerSocket> brokers = new ArrayList<>();
     private final List<String> stale = new ArrayList<>();
     private int reads;
+    private boolean wasSlow;
 
     VisibleChangesTest(HighwaterTestCluster cluster) throws IOException {
         this.cluster = cluster;
@@ -81,7 +79,6 @@ class VisibleChangesTest {
         for (BrokerSocket broker : brokers) {
             broker.close();
         }
-        assumeTrue(stale.isEmpty() || !WAS_SLOW.get(), "the brokers are too slow to count as healthy");
         assertThat(stale).isEmpty();
     }
 
@@ -191,11 +188,12 @@ class VisibleChangesTest {
     }
 
     private void shows(KafkaFuture<?> change, ApiMessage read, String expected) throws Exception {
+        wasSlow = false;
         timed(change::get);
         for (BrokerSocket broker : brokers) {
             String answer = broker.ask(read).data().toString();
             reads++;
-            if (!answer.contains(expected)) {
+            if (!answer.contains(expected) && !wasSlow) {
                 stale.add("no " + expected + " in " + answer);
             }
         }
@@ -204,16 +202,15 @@ class VisibleChangesTest {
     private void succeeds(BrokerSocket broker, ApiMessage request, int version) throws Exception {
         AbstractResponse answer = timed(() -> broker.ask(request, version));
         if (!answer.errorCounts().keySet().equals(Set.of(Errors.NONE))) {
+            assumeTrue(!wasSlow, "a wait was used up, and the next steps need this one");
             stale.add(answer.toString());
         }
     }
 
-    private static <T> T timed(Callable<T> call) throws Exception {
+    private <T> T timed(Callable<T> call) throws Exception {
         long startNanos = System.nanoTime();
         T result = call.call();
-        if (TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos) >= RetryWait.SLOW_MS) {
-            WAS_SLOW.set(true);
-        }
+        wasSlow |= TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos) >= RetryWait.WHILE_SLOW_MS;
         return result;
     }
 

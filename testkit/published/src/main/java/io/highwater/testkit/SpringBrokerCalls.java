@@ -4,6 +4,7 @@ import java.lang.annotation.Annotation;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,19 @@ public final class SpringBrokerCalls {
         }
     }
 
+    /** False for a broker with plugins of the test, which only Kafka can load. Its start then prints a warning. */
+    public static boolean serves(Object broker, String method) {
+        if (RUNNING.containsKey(broker)) {
+            return true;
+        }
+        List<String> plugins = ForeignPlugins.in(new SpringBroker(broker).settings());
+        if (!plugins.isEmpty() && method.equals(ServedBroker.START)) {
+            System.err.println("WARNING: Apache Kafka serves Spring's embedded Kafka, not Highwater, whose test kit"
+                    + " cannot load " + String.join(", ", plugins));
+        }
+        return plugins.isEmpty();
+    }
+
     /** Carries out a method of Spring's broker, which has one argument at most. */
     public static @Nullable Object call(Object broker, String method, @Nullable Object argument) {
         SpringBroker spring = new SpringBroker(broker);
@@ -64,7 +78,20 @@ public final class SpringBrokerCalls {
     }
 
     private static void start(SpringBroker spring) {
-        SpringBrokerSettings settings = new SpringBrokerSettings(spring);
+        SpringBrokerSettings asked = new SpringBrokerSettings(spring, false);
+        try {
+            start(spring, asked);
+        } catch (RuntimeException refusal) {
+            // Only the start itself can tell: a parallel test may take a port at any time.
+            SpringBrokerSettings onFreePorts = new SpringBrokerSettings(spring, true);
+            if (onFreePorts.plan().equals(asked.plan())) {
+                throw refusal;
+            }
+            start(spring, onFreePorts);
+        }
+    }
+
+    private static void start(SpringBroker spring, SpringBrokerSettings settings) {
         ServedBroker served = new ServedBroker(spring, ChildBrokers.startAnywhere(settings.plan()));
         RUNNING.put(spring.instance(), served);
         System.getProperties().putAll(systemProperties(spring, served));

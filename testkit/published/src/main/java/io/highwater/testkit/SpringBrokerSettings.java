@@ -32,14 +32,15 @@ final class SpringBrokerSettings {
     private final ClusterPlan plan = new ClusterPlan();
     private final List<String> unused = new ArrayList<>();
 
-    SpringBrokerSettings(SpringBroker spring) {
+    /** @param portsAreBusy whether to use free ports in KRaft mode, in place of those that the test names */
+    SpringBrokerSettings(SpringBroker spring, boolean portsAreBusy) {
         this.spring = spring;
         this.settings = spring.settings();
         plan.brokers(spring.count(), 0);
         if (spring.usesZooKeeper()) {
             asWithZooKeeper();
         } else {
-            asWithKRaft();
+            asWithKRaft(portsAreBusy);
         }
         NOT_USED.forEach(this::leaveOut);
         setDefault("num.partitions", spring.partitions());
@@ -74,7 +75,7 @@ final class SpringBrokerSettings {
     }
 
     /** There Kafka always takes free ports, so tests pass although the ports that they name are in use. */
-    private void asWithKRaft() {
+    private void asWithKRaft(boolean portsAreBusy) {
         setDefault("offsets.topic.replication.factor", spring.count());
         int[] ports = spring.ports();
         String listeners = settings.get(LISTENERS);
@@ -82,14 +83,14 @@ final class SpringBrokerSettings {
             leaveOut(ADVERTISED);
             leaveOut("inter.broker.listener.name");
             settings.computeIfPresent("listener.security.protocol.map", (name, map) -> "EXTERNAL:PLAINTEXT," + map);
-            if (!Arrays.stream(ports).allMatch(SpringBrokerSettings::isFree)) {
+            if (portsAreBusy && Arrays.stream(ports).anyMatch(port -> port != 0)) {
                 unused.add("the busy ports " + Arrays.toString(ports));
                 ports = new int[ports.length];
             }
         } else if (!PORT.matcher(listeners)
                 .results()
                 .mapToInt(port -> Integer.parseInt(port.group(1)))
-                .allMatch(port -> port == 0 || (spring.count() == 1 && isFree(port)))) {
+                .allMatch(port -> port == 0 || (spring.count() == 1 && !portsAreBusy))) {
             unused.add("the busy ports of " + listeners);
             settings.put(LISTENERS, PORT.matcher(listeners).replaceAll(":0"));
             leaveOut(ADVERTISED);
@@ -125,15 +126,6 @@ final class SpringBrokerSettings {
     private void leaveOut(String name) {
         if (settings.remove(name) != null) {
             unused.add("the setting " + name);
-        }
-    }
-
-    private static boolean isFree(int port) {
-        try {
-            ReservedPort.fixed("", port).close();
-            return true;
-        } catch (IllegalStateException inUse) {
-            return false;
         }
     }
 }

@@ -5,15 +5,18 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.asm.ClassReader;
 import org.springframework.asm.ClassVisitor;
 import org.springframework.asm.ClassWriter;
+import org.springframework.asm.Label;
 import org.springframework.asm.MethodVisitor;
 import org.springframework.asm.Opcodes;
 import org.springframework.asm.Type;
 
 /**
- * Gives the methods of Spring's broker that use Kafka's server the body {@code return SpringBrokerCalls.call(this, name,
- * argument)}. It uses the ASM inside Spring, which can always read Spring's own classes.
+ * Lets the methods of Spring's broker that use Kafka's server begin with {@code if (serves(this, name)) return call(this,
+ * name, argument)} of {@link SpringBrokerCalls}.
+ * It uses the ASM inside Spring, which can always read Spring's own classes.
  */
 final class RedirectedMethods extends ClassVisitor {
+    private static final String SERVES = "(Ljava/lang/Object;Ljava/lang/String;)Z";
     private static final String CALL = "(Ljava/lang/Object;Ljava/lang/String;Ljava/lang/Object;)Ljava/lang/Object;";
 
     private RedirectedMethods(ClassWriter writer) {
@@ -28,13 +31,28 @@ final class RedirectedMethods extends ClassVisitor {
     }
 
     @Override
-    public @Nullable MethodVisitor visitMethod(
+    public MethodVisitor visitMethod(
             int access, String name, String descriptor, @Nullable String signature, String @Nullable [] exceptions) {
         MethodVisitor body = super.visitMethod(access, name, descriptor, signature, exceptions);
         if (!SpringBrokerCalls.replaces(name)) {
             return body;
         }
-        body.visitCode();
+        return new MethodVisitor(api, body) {
+            @Override
+            public void visitCode() {
+                super.visitCode();
+                redirect(body, name, descriptor);
+            }
+        };
+    }
+
+    private static void redirect(MethodVisitor body, String name, String descriptor) {
+        Label ofSpring = new Label();
+        body.visitVarInsn(Opcodes.ALOAD, 0);
+        body.visitLdcInsn(name);
+        body.visitMethodInsn(
+                Opcodes.INVOKESTATIC, Type.getInternalName(SpringBrokerCalls.class), "serves", SERVES, false);
+        body.visitJumpInsn(Opcodes.IFEQ, ofSpring);
         body.visitVarInsn(Opcodes.ALOAD, 0);
         body.visitLdcInsn(name);
         pushArgument(body, Type.getArgumentTypes(descriptor));
@@ -44,9 +62,9 @@ final class RedirectedMethods extends ClassVisitor {
             body.visitTypeInsn(Opcodes.CHECKCAST, result.getInternalName());
         }
         body.visitInsn(result.getOpcode(Opcodes.IRETURN));
-        body.visitMaxs(0, 0);
-        body.visitEnd();
-        return null; // leaves Spring's body out
+        body.visitLabel(ofSpring);
+        body.visitFrame(Opcodes.F_SAME, 0, null, 0, null);
+        body.visitInsn(Opcodes.NOP); // Spring's first instruction may have a frame of its own
     }
 
     private static void pushArgument(MethodVisitor body, Type[] parameters) {
