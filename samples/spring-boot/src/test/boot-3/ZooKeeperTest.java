@@ -13,17 +13,17 @@ import org.springframework.kafka.test.context.EmbeddedKafka;
 /** What only Spring Boot 3 has; {@code samples/run} adds it there. It passes on Kafka too. */
 @EmbeddedKafka(
         kraft = false,
-        zookeeperPort = 24525,
+        zookeeperPort = 14525,
         zkConnectionTimeout = 30_000,
         zkSessionTimeout = 30_000,
         topics = "orders",
-        ports = 24524,
-        brokerProperties = {"listeners=PLAINTEXT://localhost:24524", "port=24524"})
+        ports = 14524,
+        brokerProperties = {"listeners=PLAINTEXT://localhost:14524", "port=14524"})
 class ZooKeeperTest {
     @Test
     void hasItsAddressAndSettings(EmbeddedKafkaBroker broker) throws Exception {
-        assertThat(broker.getBrokersAsString()).isEqualTo("127.0.0.1:24524");
-        assertThat(Brokers.settings("localhost:24524")).containsEntry("controlled.shutdown.enable", "false");
+        assertThat(broker.getBrokersAsString()).isEqualTo("127.0.0.1:14524");
+        assertThat(Brokers.settings("localhost:14524")).containsEntry("controlled.shutdown.enable", "false");
         assertThat(System.getProperty("spring.embedded.zookeeper.connect")).isNotEmpty();
     }
 

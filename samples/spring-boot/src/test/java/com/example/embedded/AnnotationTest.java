@@ -129,7 +129,7 @@ class AnnotationTest {
 
     @Nested
     @SpringJUnitConfig(Application.class)
-    @EmbeddedKafka(ports = 24520, brokerProperties = "log.dir=target/embedded")
+    @EmbeddedKafka(ports = 14520, brokerProperties = "log.dir=target/embedded")
     @DirtiesContext(classMode = DirtiesContext.ClassMode.AFTER_EACH_TEST_METHOD)
     class FixedPort {
         @RepeatedTest(2)

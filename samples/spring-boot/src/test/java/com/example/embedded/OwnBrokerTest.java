@@ -28,25 +28,25 @@ class OwnBrokerTest {
 
     @Test
     void oneLineSaysWhoServesAndWhatIsNotUsed(CapturedOutput output, @TempDir Path directory) {
-        broker.kafkaPorts(24521).brokerProperty("log.dirs", directory);
+        broker.kafkaPorts(14521).brokerProperty("log.dirs", directory);
 
         broker.afterPropertiesSet();
         broker.afterPropertiesSet();
 
         assertThat(output.getErr())
                 .containsOnlyOnce("Highwater serves")
-                .contains("at localhost:24521; it does not use the setting log.dirs");
+                .contains("at localhost:14521; it does not use the setting log.dirs");
         assertThat(directory).isEmptyDirectory();
         assertThatThrownBy(broker::getCluster).hasMessageContaining("-Dhighwater.spring.enabled=false");
     }
 
     @Test
     void aBusyPortIsReplacedAsInKRaftMode(CapturedOutput output) {
-        broker.kafkaPorts(24521).afterPropertiesSet();
+        broker.kafkaPorts(14521).afterPropertiesSet();
 
-        second.brokerProperty("listeners", "PLAINTEXT://localhost:24521").afterPropertiesSet();
+        second.brokerProperty("listeners", "PLAINTEXT://localhost:14521").afterPropertiesSet();
 
-        assertThat(broker.getBrokersAsString()).isEqualTo("localhost:24521").isNotEqualTo(second.getBrokersAsString());
+        assertThat(broker.getBrokersAsString()).isEqualTo("localhost:14521").isNotEqualTo(second.getBrokersAsString());
         assertThat(output.getErr()).contains("does not use the busy ports");
     }
 
@@ -55,7 +55,7 @@ class OwnBrokerTest {
             strings = {
                 "listeners=PLAINTEXT://localhost:0 advertised.listeners=PLAINTEXT://localhost:0 port=0",
                 "listeners=EXTERNAL://localhost:0,CONTROLLER://localhost:0 inter.broker.listener.name=EXTERNAL",
-                "node.id=1 controller.quorum.voters=1@localhost:24522 listener.security.protocol.map=PLAINTEXT:PLAINTEXT"
+                "node.id=1 controller.quorum.voters=1@localhost:14522 listener.security.protocol.map=PLAINTEXT:PLAINTEXT"
             })
     void takesTheUsualSettings(String settings) throws Exception {
         for (String setting : settings.split(" ")) {

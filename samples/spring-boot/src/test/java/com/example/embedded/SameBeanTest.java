@@ -23,11 +23,11 @@ class SameBeanTest {
     @Nested
     @DirtiesContext
     @SpringJUnitConfig(AnnotationTest.Application.class)
-    @TestPropertySource(properties = "address=localhost:24523")
+    @TestPropertySource(properties = "address=localhost:14523")
     @HighwaterCluster(
             topics = "orders",
             partitions = 2,
-            ports = 24523,
+            ports = 14523,
             config = {"listeners = PLAINTEXT://${address}", ""})
     class WithSpringsForms {
         @Test
@@ -38,7 +38,7 @@ class SameBeanTest {
             Brokers.assertDelivers(broker, "audit");
             assertThat(broker.getTopics()).containsOnly("orders", "audit");
             assertThat(broker.getPartitionsPerTopic()).isEqualTo(2);
-            assertThat(broker.getBrokersAsString()).isEqualTo("localhost:24523").isEqualTo(cluster.bootstrapServers());
+            assertThat(broker.getBrokersAsString()).isEqualTo("localhost:14523").isEqualTo(cluster.bootstrapServers());
         }
     }
 
