@@ -29,7 +29,7 @@ import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.test.context.TestPropertySource;
 import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
 
-/** The attributes and forms of {@code @EmbeddedKafka}. With {@code -Dhighwater.spring.enabled=false} they run on Kafka. */
+/** The attributes and forms of {@code @EmbeddedKafka}. {@code samples/run} also runs them on Kafka. */
 class AnnotationTest {
     @Configuration(proxyBeanMethods = false)
     static class Application {}
@@ -41,7 +41,7 @@ class AnnotationTest {
             topics = {"${topic}", "audit"},
             controlledShutdown = true,
             adminTimeout = 60,
-            brokerProperties = {"message.max.bytes = ${bytes}", ""},
+            brokerProperties = {"message.max.bytes = ${bytes}", "${one.more.setting:}"},
             brokerPropertiesLocation = "classpath:${file}.properties",
             bootstrapServersProperty = "shop.servers")
     @interface WithAttributes {}
