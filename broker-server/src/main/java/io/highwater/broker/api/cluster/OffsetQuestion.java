@@ -27,7 +27,7 @@ final class OffsetQuestion {
     Future<Long> ask() {
         Future<Long> answer;
         synchronized (this) {
-            if (isInFlight && delays.msSince(sentAtNanos) > RetryWait.MAX_MS) {
+            if (isInFlight && delays.msSince(sentAtNanos) >= RetryWait.MAX_MS) {
                 return Future.failedFuture("the last question has no answer yet");
             }
             if (next == null) {
