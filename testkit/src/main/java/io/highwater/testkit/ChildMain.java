@@ -1,9 +1,11 @@
 package io.highwater.testkit;
 
+import io.highwater.broker.config.SettingTable;
 import io.highwater.broker.thread.Threads;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -15,7 +17,10 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.Utils;
+import org.slf4j.LoggerFactory;
 
 /** The program of the {@link ChildJvm}. It ends with its input, so also if its parent is killed. */
 final class ChildMain {
@@ -39,12 +44,23 @@ final class ChildMain {
     public static void main(String[] arguments) throws IOException {
         FirstStart.prepareInChild();
         ChildMain child = new ChildMain();
+        child.worker.execute(ChildMain::initialiseLibraries);
         Runtime.getRuntime().addShutdownHook(Threads.create("highwater-end", () -> child.end(Path.of(arguments[0]))));
         try (BufferedReader requests = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
             requests.lines().forEach(line -> child.worker.execute(() -> child.answer(ChildLines.words(line))));
         } finally {
             System.exit(0);
         }
+    }
+
+    /** What each start needs, and can be done before the first request. */
+    private static void initialiseLibraries() {
+        var unused = List.of(
+                LoggerFactory.getILoggerFactory(),
+                ApiKeys.PRODUCE,
+                Errors.NONE,
+                SettingTable.BROKER,
+                ManagementFactory.getPlatformMBeanServer());
     }
 
     private void answer(List<String> request) {

@@ -1,9 +1,7 @@
 package io.highwater.testkit.spring;
 
-import io.highwater.testkit.SpringBrokerCalls;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.test.context.ContextConfigurationAttributes;
 import org.springframework.test.context.ContextCustomizer;
 import org.springframework.test.context.ContextCustomizerFactory;
@@ -14,10 +12,6 @@ final class SpringHook implements ContextCustomizerFactory {
     public @Nullable ContextCustomizer createContextCustomizer(
             Class<?> testClass, List<ContextConfigurationAttributes> unused) {
         BrokerRedirection.install();
-        if (MergedAnnotations.from(testClass, MergedAnnotations.SearchStrategy.TYPE_HIERARCHY)
-                .isPresent("org.springframework.kafka.test.context.EmbeddedKafka")) {
-            SpringBrokerCalls.prepare();
-        }
         return null;
     }
 }
