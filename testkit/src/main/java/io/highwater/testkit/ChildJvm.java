@@ -4,7 +4,6 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -15,7 +14,7 @@ final class ChildJvm {
     /** Longer than all limits of a start together. Then the child is killed. */
     private static final long MAX_RESPONSE_MINUTES = 3;
 
-    private final Path directory = Files.createTempDirectory("highwater-");
+    private final Path directory = Directories.temporary();
     private final Process process;
 
     /** Of the one request that may be open; it has no words if the child has ended. */
@@ -87,8 +86,6 @@ final class ChildJvm {
         response.complete(List.of());
         System.err.println("The process " + pid() + " with Highwater's brokers has ended with the status "
                 + process.onExit().join().exitValue());
-        if (Files.exists(directory)) {
-            Directories.delete(directory);
-        }
+        Directories.delete(directory);
     }
 }

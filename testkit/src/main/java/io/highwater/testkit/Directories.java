@@ -4,14 +4,23 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import org.jspecify.annotations.Nullable;
 
-/** Deletes directories of a test. */
+/** Creates and deletes directories of a test. */
 final class Directories {
     private Directories() {}
+
+    static Path temporary() {
+        try {
+            return Files.createTempDirectory("highwater-");
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot create a directory in java.io.tmpdir: " + e, e);
+        }
+    }
 
     /** Deletes a directory with all its content. */
     static void delete(Path directory) {
@@ -19,8 +28,16 @@ final class Directories {
             Files.walkFileTree(directory, new SimpleFileVisitor<>() {
                 @Override
                 public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-                    Files.delete(file);
+                    Files.deleteIfExists(file);
                     return FileVisitResult.CONTINUE;
+                }
+
+                /** A broker that has not ended in time still renames and deletes files. */
+                @Override
+                public FileVisitResult visitFileFailed(Path file, IOException failure) throws IOException {
+                    return failure instanceof NoSuchFileException
+                            ? FileVisitResult.CONTINUE
+                            : super.visitFileFailed(file, failure);
                 }
 
                 @Override

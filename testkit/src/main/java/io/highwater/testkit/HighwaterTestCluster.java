@@ -1,9 +1,6 @@
 package io.highwater.testkit;
 
 import io.micrometer.core.instrument.MeterRegistry;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -84,7 +81,7 @@ public final class HighwaterTestCluster implements AutoCloseable {
     private HighwaterTestCluster(Builder builder) {
         this.declared = builder.declaredTopics();
         this.ownsDirectory = builder.directory == null;
-        this.directory = builder.directory == null ? temporaryDirectory() : builder.directory;
+        this.directory = builder.directory == null ? Directories.temporary() : builder.directory;
         this.common = TestSettings.common(builder.brokers, !declared.isEmpty(), builder.settings);
         this.registry = builder.registry;
         this.controllers = builder.brokers;
@@ -692,14 +689,6 @@ public final class HighwaterTestCluster implements AutoCloseable {
                 .filter(ClusterInspection::isActiveController)
                 .max(Comparator.comparingLong(broker -> ClusterInspection.committedOffset(List.of(broker))))
                 .orElse(null);
-    }
-
-    private static Path temporaryDirectory() {
-        try {
-            return Files.createTempDirectory("highwater-");
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     /** The settings of a new cluster. */
