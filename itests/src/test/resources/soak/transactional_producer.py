@@ -1,5 +1,6 @@
 """A transactional producer of librdkafka. Reads one command from each line, and prints "ok" or the error."""
 
+import faulthandler
 import sys
 
 from confluent_kafka import Consumer, KafkaException, Producer, TopicPartition
@@ -41,8 +42,10 @@ commands = {
 }
 for line in sys.stdin:
     name, *arguments = line.split()
+    faulthandler.dump_traceback_later(2 * seconds, exit=True)  # librdkafka can outlast its own timeout
     try:
         commands[name](*arguments)
         print("ok", flush=True)
     except (KafkaException, SystemError) as error:  # flush() raises the second one after a fatal error
         print(repr(error), flush=True)
+    faulthandler.cancel_dump_traceback_later()
