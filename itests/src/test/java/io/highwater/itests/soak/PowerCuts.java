@@ -66,7 +66,9 @@ final class PowerCuts {
 
         victims.forEach(NodeProcess::start);
         workload.startWriters(++cuts);
-        survivors.finish();
+        survivors.finishEarly();
+        awaitInSync();
+        survivors.finishTheRest();
         check(offsets);
         survivors.check(shape.mayLoseRecords(), syncs);
         return victims.stream().map(NodeProcess::id).toList();

@@ -78,6 +78,11 @@ final class SurvivingProducers implements AutoCloseable {
             producer.commit();
         }
 
+        /** librdkafka 2.14 can hang for ever if it sends an offset while its group's coordinator leaves the metadata. */
+        boolean needsLiveBrokers() {
+            return name.endsWith(OFFSET_FIRST) && producer instanceof TransactionalProducer.Librdkafka;
+        }
+
         private void sendOffsetIfFirst() {
             if (name.endsWith(OFFSET_FIRST)) {
                 producer.sendOffset();
@@ -121,9 +126,18 @@ final class SurvivingProducers implements AutoCloseable {
         together(survivor -> survivor.write(now));
     }
 
-    /** After the restart. */
-    void finish() {
-        together(Survivor::finish);
+    /** While the nodes start. */
+    void finishEarly() {
+        together(survivor -> {
+            if (!survivor.needsLiveBrokers()) {
+                survivor.finish();
+            }
+        });
+    }
+
+    /** When all brokers are back. */
+    void finishTheRest() {
+        all.stream().filter(Survivor::needsLiveBrokers).forEach(Survivor::finish);
     }
 
     /**
