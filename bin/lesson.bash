@@ -78,6 +78,8 @@ find_leader() {
 
 step() { api "$leader" POST "step/$1" > /dev/null || die "broker $leader has not answered /api/step/$1"; }
 
+holds_fetches() { [[ $(api "$leader" GET step) == *"\"leader\":$leader,"* ]]; }
+
 is_held() { [[ $(api "$leader" GET step) == *'"held":'*"\"leader\":$leader,\"follower\":$1,"* ]]; }
 
 # ---- commands ----
@@ -149,6 +151,8 @@ lesson_fetch() { # ID...
     local id
     find_leader
     for id in "$@"; do
+        [ "$id" != "$leader" ] || die "broker $id is the leader: only followers fetch"
+        pid_of "$id" > /dev/null || die "broker $id is down: highwater lesson start $id"
         is_held "$id" || die "no fetch of broker $id is held: highwater lesson hold holds those of the followers"
         step "release?broker=$leader&follower=$id"
         await "the next fetch of broker $id" is_held "$id"
@@ -162,7 +166,11 @@ lesson_resume() {
 
 lesson_end_broker() { # stop|kill ID
     cluster "$1" "$2" --dir "$dir"
-    if { pid_of 1 || pid_of 2 || pid_of 3; } > /dev/null; then await "broker $2 to leave the ISR" has_left_isr "$2"; fi
+    { pid_of 1 || pid_of 2 || pid_of 3; } > /dev/null || return 0
+    await "broker $2 to leave the ISR" has_left_isr "$2"
+    if pid_of "$leader" > /dev/null && holds_fetches; then
+        say "broker $leader still holds fetches, so writes with acks=all can wait: highwater lesson resume ends that"
+    fi
 }
 
 lesson_down() {
@@ -186,6 +194,8 @@ lesson() {
     [[ $words =~ $known && $(printf %s "$@") != *' '* ]] ||
         wrong_usage "there is no command lesson $words; the ids of the brokers are 1, 2 and 3"
     has_lesson || die "no lesson in $dir: start one with highwater lesson up"
+    [ "$1" = down ] || pid_of 4 > /dev/null ||
+        die "the lesson's controller has ended: to begin again, run highwater lesson down, and then up"
     case $1 in
         start) cluster start "$2" --dir "$dir" ;;
         stop | kill) lesson_end_broker "$@" ;;

@@ -73,6 +73,10 @@ class LauncherInputTest {
                         .endsWith(2))
                 .contains("there is no command");
         assertThat(installation
+                        .echo(List.of(), "bin/highwater", "lesson", "start", "1")
+                        .endsWith(1))
+                .contains("controller has ended", "lesson down");
+        assertThat(installation
                         .echo(List.of(), "bin/highwater", "lesson", "down")
                         .endsWith(0))
                 .contains("stays, because");

@@ -71,6 +71,15 @@ class ReplicationLessonIT {
         assertThat(home.resolve("highwater-lesson")).doesNotExist();
     }
 
+    @Test
+    void aReaderWhoLeavesThePageLearnsHowToGoOn() throws Exception {
+        terminal.run(home, "highwater lesson up && highwater lesson hold");
+
+        assertThat(terminal.run(home, "! highwater lesson fetch 1")).contains("broker 1 is the leader");
+        assertThat(terminal.run(home, "highwater lesson stop 3")).contains("highwater lesson resume");
+        assertThat(terminal.run(home, "! highwater lesson fetch 3")).contains("highwater lesson start 3");
+    }
+
     private static List<Step> steps() {
         List<ManualPage.Block> blocks =
                 ManualPage.of("docs/concepts/replication.md").blocks();
