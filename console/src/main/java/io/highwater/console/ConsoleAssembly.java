@@ -42,7 +42,7 @@ public final class ConsoleAssembly implements ConsolePlugin {
                 thread);
         return new Console(
                 List.of(
-                        new WhyRoute(node.why(), thread),
+                        new WhyRoute(node.why(), steps, thread),
                         new RecordsRoute(node),
                         new SettingsRoute(node),
                         new ApiRoutes(view, steps, new LiveStreams(view, thread), thread),

@@ -8,6 +8,7 @@ import io.highwater.broker.observe.http.JsonAnswers;
 import io.highwater.broker.observe.http.Route;
 import io.highwater.broker.observe.why.Inquiry;
 import io.highwater.broker.observe.why.WhyReport;
+import io.highwater.console.step.ClusterSteps;
 import io.highwater.console.view.Shared;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.List;
@@ -24,12 +25,14 @@ public final class WhyRoute implements HttpRoutes {
     private static final int NOT_FOUND = 404;
 
     private final Inquiry why;
+    private final ClusterSteps steps;
     private final JsonAnswers answers;
     private final Shared<WhyReport> cluster = new Shared<>();
 
     /** Answers are made on {@code thread}. */
-    public WhyRoute(Inquiry why, AnswerThread thread) {
+    public WhyRoute(Inquiry why, ClusterSteps steps, AnswerThread thread) {
         this.why = why;
+        this.steps = steps;
         this.answers = new JsonAnswers(thread);
     }
 
@@ -44,12 +47,18 @@ public final class WhyRoute implements HttpRoutes {
         BooleanSupplier isGone = ClientAccount.of(request)::isGone;
         if (group != null && topic == null) {
             answers.answer(
-                    request, () -> why.group(group, isGone).thenApply(report -> found(report, "group " + group)));
+                    request,
+                    () -> why.group(group, isGone)
+                            .thenApply(report -> found(report, "group " + group))
+                            .thenCompose(steps::explain));
         } else if (topic != null && group == null) {
             answers.answer(
-                    request, () -> why.topic(topic, isGone).thenApply(report -> found(report, "topic " + topic)));
+                    request,
+                    () -> why.topic(topic, isGone)
+                            .thenApply(report -> found(report, "topic " + topic))
+                            .thenCompose(steps::explain));
         } else if (topic == null) {
-            answers.answer(request, () -> cluster.get(why::cluster));
+            answers.answer(request, () -> cluster.get(() -> why.cluster().thenCompose(steps::explain)));
         } else {
             throw new BadRequestException(BAD_REQUEST, "ask /api/why, /api/why?group=NAME or /api/why?topic=NAME");
         }

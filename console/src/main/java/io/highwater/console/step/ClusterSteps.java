@@ -1,5 +1,7 @@
 package io.highwater.console.step;
 
+import io.highwater.broker.observe.why.WhyReport;
+import io.highwater.broker.observe.why.WhyReport.Finding;
 import io.highwater.console.view.BrokerAnswers;
 import io.highwater.controlplane.BrokerView;
 import io.highwater.controlplane.ClusterImage;
@@ -12,6 +14,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,6 +82,25 @@ public final class ClusterSteps {
             });
             return new StepReport(isEnabled(), holding, held);
         });
+    }
+
+    /** Names step mode first in the report, if fetches are held. A broker without step mode asks no other broker. */
+    public CompletionStage<WhyReport> explain(WhyReport report) {
+        if (!isEnabled()) {
+            return CompletableFuture.completedFuture(report);
+        }
+        return on(StepCommand.LOOK, -1)
+                .thenApply(steps ->
+                        steps == null || steps.holding().isEmpty() ? report : report.withFirst(finding(steps)));
+    }
+
+    private static Finding finding(StepReport steps) {
+        String links = steps.holding().stream()
+                .map(hold -> "of broker " + hold.follower() + " from broker " + hold.leader())
+                .collect(Collectors.joining(", and "));
+        String text = "Step mode holds the fetches " + links + ". That looks like a fault of the network, but is none."
+                + " To end it: POST /api/step/end, or in the lesson highwater lesson resume.";
+        return new Finding("STEP_MODE", false, null, text, true);
     }
 
     private static StepCommand at(int broker, int leader, StepCommand command) {

@@ -86,6 +86,19 @@ class StepModeIT {
     }
 
     @Test
+    void whyNamesStepModeFirstWhileFetchesAreHeld() {
+        step("hold?broker=1&follower=3");
+
+        JsonObject why =
+                Http.awaitJson(asked, "/api/why", answer -> answer.encode().contains("STEP_MODE"));
+
+        assertThat(Http.objects(why, "findings").get(0).getString("text"))
+                .startsWith("Step mode holds the fetches of broker 3 from broker 1.");
+        step("end");
+        Http.awaitJson(asked, "/api/why", answer -> !answer.encode().contains("STEP_MODE"));
+    }
+
+    @Test
     void requestsFromOtherSitesAreRefused() {
         var request = java.net.http.HttpRequest.newBuilder(Http.uri(asked, "/api/step/hold?broker=1&follower=2"))
                 .header("Origin", "http://elsewhere.example")

@@ -3,6 +3,7 @@ package io.highwater.broker.observe.why;
 import io.highwater.broker.inspection.GroupEventReport;
 import io.highwater.broker.inspection.GroupMember;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,6 +50,12 @@ public record WhyReport(
             return CRITICAL;
         }
         return troubles.isEmpty() ? "ok" : "warning";
+    }
+
+    /** With one more finding, which explains the others. */
+    public WhyReport withFirst(Finding first) {
+        List<Finding> all = Stream.concat(Stream.of(first), findings.stream()).toList();
+        return new WhyReport(summary, all, gaps, events, advertised);
     }
 
     WhyReport with(Advertised addresses) {
