@@ -162,7 +162,7 @@ class WhyDisksTest {
                         false,
                         List.of(),
                         null,
-                        new NodeFacts.RefusedClients(List.of()),
+                        new NodeFacts.RefusedClients(List.of(), List.of()),
                         List.of())));
         return new Inquiry(
                 new BrokerStatus(1, "cluster", new Journal(() -> 5), new IsrHistory(() -> 5)),

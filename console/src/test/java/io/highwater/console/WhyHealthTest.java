@@ -213,7 +213,7 @@ class WhyHealthTest {
                 false,
                 List.of(),
                 health.get(broker.id()),
-                new NodeFacts.RefusedClients(List.of()),
+                new NodeFacts.RefusedClients(List.of(), List.of()),
                 broker.id() == 2 ? memory.shortages() : List.of());
         return silent.contains(broker.id())
                 ? null

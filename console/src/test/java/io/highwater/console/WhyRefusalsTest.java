@@ -97,8 +97,9 @@ class WhyRefusalsTest {
     void aRefusalThatHasLostItsSubjectIsTroubleOnlyForTheCluster(
             String cause, String api, String host, boolean concernsAll) {
         RefusalReport.Sender sender = new RefusalReport.Sender(host, "", "", "");
-        Inquiry why = why(new NodeFacts.RefusedClients(List.of(
-                new RefusalReport(cause, api, sender, RefusalReport.Subject.NONE, "", 900, 20_000, 0, 20_000))));
+        Inquiry why = why(new NodeFacts.RefusedClients(
+                List.of(new RefusalReport(cause, api, sender, RefusalReport.Subject.NONE, "", 900, 20_000, 0, 20_000)),
+                List.of()));
 
         assertThat(cluster(why).findings()).singleElement().returns(true, WhyReport.Finding::trouble);
         assertThat(Objects.requireNonNull(topic(why, "orders")).findings())
@@ -125,16 +126,18 @@ class WhyRefusalsTest {
     /** One each second. */
     private static NodeFacts.RefusedClients refused(String cause, String api, String topic, int count, long agoMs) {
         long steadyMs = (count - 1) * 1_000L;
-        return new NodeFacts.RefusedClients(List.of(new RefusalReport(
-                cause,
-                api,
-                new RefusalReport.Sender("10.0.0.1", "PLAINTEXT", "a\n!", ""),
-                new RefusalReport.Subject(topic, "", "", ""),
-                "",
-                count,
-                agoMs + steadyMs,
-                agoMs,
-                steadyMs)));
+        return new NodeFacts.RefusedClients(
+                List.of(new RefusalReport(
+                        cause,
+                        api,
+                        new RefusalReport.Sender("10.0.0.1", "PLAINTEXT", "a\n!", ""),
+                        new RefusalReport.Subject(topic, "", "", ""),
+                        "",
+                        count,
+                        agoMs + steadyMs,
+                        agoMs,
+                        steadyMs)),
+                List.of());
     }
 
     private static WhyReport cluster(Inquiry why) {

@@ -48,12 +48,7 @@ public final class StartChecks {
             List<String> notLoaded,
             @Nullable String unchecked) {}
 
-    /** Returns one sentence for each problem of a start, which may format empty directories first. */
-    public static List<String> run(BrokerConfig config, boolean formats, @Nullable InitialVoters voters) {
-        return report(config, formats, voters).problems();
-    }
-
-    /** The same with all that was found. */
+    /** Checks a start, which may format empty directories first. */
     public static Report report(BrokerConfig config, boolean formats, @Nullable InitialVoters voters) {
         // A container with a read-only root has the second one.
         List<Path> temporary = List.of(Path.of(System.getProperty("java.io.tmpdir", "")), Path.of("/dev/shm"));

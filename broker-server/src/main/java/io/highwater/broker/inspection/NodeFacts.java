@@ -31,12 +31,7 @@ public record NodeFacts(
         List<Condition> conditions) {
 
     /** The requests and connections that it has refused in the last minutes. */
-    public record RefusedClients(List<RefusalReport> recent, List<KnownCauses.Cause> causes) {
-        /** Without known causes. */
-        public RefusedClients(List<RefusalReport> recent) {
-            this(recent, List.of());
-        }
-    }
+    public record RefusedClients(List<RefusalReport> recent, List<KnownCauses.Cause> causes) {}
 
     /** Its conditions. Release 0.4 sends none, but has some of them in other fields. */
     public List<Condition> allConditions() {

@@ -65,7 +65,8 @@ class BreakdownTest {
         place.cause.accept(broker.inside().eventLoops().get(0));
 
         await().atMost(Duration.ofMinutes(1))
-                .until(() -> StartChecks.run(config("a"), false, null).isEmpty()); // it is not locked
+                .until(() ->
+                        StartChecks.report(config("a"), false, null).problems().isEmpty()); // it is not locked
         broker.stop();
         assertThat(stop.exitCode()).isEqualTo(1);
         assertThat(stop.fault()).contains(place == Place.END_OF_LOOP ? "an event loop has ended" : FAULT);

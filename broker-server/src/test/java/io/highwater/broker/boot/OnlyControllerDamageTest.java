@@ -85,7 +85,7 @@ class OnlyControllerDamageTest {
     }
 
     private void assertRefused(String damage) throws IOException {
-        assertThat(StartChecks.run(config(), false, null))
+        assertThat(StartChecks.report(config(), false, null).problems())
                 .singleElement()
                 .asString()
                 .contains(damage);

@@ -58,7 +58,7 @@ class DoctorTest {
     void aSettingThatStopsTheStartIsFound(String cause, String settings) throws IOException {
         BrokerConfig config = config(settings.split(" ", -1));
 
-        List<String> findings = StartChecks.run(config, false, null);
+        List<String> findings = StartChecks.report(config, false, null).problems();
 
         assertThat(directory).isEmptyDirectory();
         assertThat(findings).singleElement().asString().contains(cause);
@@ -68,11 +68,11 @@ class DoctorTest {
     @Test
     void aStrangeDirectoryIsFoundButLostAndFoundIsNone() throws IOException {
         Files.createDirectory(directory.resolve("lost+found"));
-        assertThat(StartChecks.run(config(), false, null)).isEmpty();
+        assertThat(StartChecks.report(config(), false, null).problems()).isEmpty();
 
         Files.createDirectory(directory.resolve("backup"));
 
-        List<String> findings = StartChecks.run(config(), false, null);
+        List<String> findings = StartChecks.report(config(), false, null).problems();
         assertThat(findings).singleElement().asString().contains("'backup'");
         assertStartSays(config(), findings.get(0));
     }
@@ -80,8 +80,9 @@ class DoctorTest {
     @Test
     void anAuthorizerThatNeverGetsItsAclsLogsNoError() throws IOException {
         try (LogLines log = new LogLines("org.apache.kafka.metadata.authorizer")) {
-            assertThat(StartChecks.run(
-                            config("authorizer.class.name=" + StandardAuthorizer.class.getName()), false, null))
+            assertThat(StartChecks.report(
+                                    config("authorizer.class.name=" + StandardAuthorizer.class.getName()), false, null)
+                            .problems())
                     .isEmpty();
 
             assertThat(log.lines()).noneMatch(line -> line.contains("Failed"));
@@ -96,7 +97,7 @@ class DoctorTest {
                 "listener.security.protocol.map=IN:PLAINTEXT,OUT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT",
                 "sasl.enabled.mechanisms=PLAIN");
 
-        assertThat(StartChecks.run(config, false, null))
+        assertThat(StartChecks.report(config, false, null).problems())
                 .singleElement()
                 .asString()
                 .startsWith("listener OUT");
@@ -115,15 +116,16 @@ class DoctorTest {
                 ServerSocketChannel.open().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))) {
             controller.configureBlocking(false);
 
-            assertThat(StartChecks.run(
-                            config(
-                                    "process.roles=broker",
-                                    "listeners=IN://127.0.0.1:0",
-                                    "highwater.cluster.id=QUFBQUFBQUFBQUFBQUFBQQ",
-                                    "controller.quorum.bootstrap.servers=127.0.0.1:"
-                                            + controller.socket().getLocalPort()),
-                            false,
-                            null))
+            assertThat(StartChecks.report(
+                                    config(
+                                            "process.roles=broker",
+                                            "listeners=IN://127.0.0.1:0",
+                                            "highwater.cluster.id=QUFBQUFBQUFBQUFBQUFBQQ",
+                                            "controller.quorum.bootstrap.servers=127.0.0.1:"
+                                                    + controller.socket().getLocalPort()),
+                                    false,
+                                    null)
+                            .problems())
                     .isEmpty();
 
             assertThat(controller.accept()).isNull();

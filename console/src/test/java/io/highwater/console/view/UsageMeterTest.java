@@ -64,7 +64,7 @@ class UsageMeterTest {
                 false,
                 List.of(),
                 health,
-                new NodeFacts.RefusedClients(List.of()),
+                new NodeFacts.RefusedClients(List.of(), List.of()),
                 List.of());
     }
 }

@@ -86,11 +86,6 @@ public final class NodeFormat {
         return load(settings).format(clusterId, voters, first, others);
     }
 
-    /** As {@link #formatForStart}, without named voters and without asking other controllers. */
-    public static NodeIdentity format(NodeSettings settings, @Nullable String clusterId) {
-        return formatForStart(settings, clusterId, null, OtherControllers.NOT_ASKED);
-    }
-
     /** As the command's format, but only the single voter of a quorum gets a new cluster id. */
     public static NodeIdentity formatForStart(
             NodeSettings settings,

@@ -81,16 +81,16 @@ class StartRulesTest {
 
     @Test
     void aVoterWhoseSecondDiskIsMissingIsRefused() {
-        NodeFormat.format(controller(THREE, a), CLUSTER);
+        formatForStart(controller(THREE, a), CLUSTER);
 
         assertRefused(controller(THREE, a, b), CLUSTER, b + " is empty", "highwater format -c FILE");
     }
 
     @Test
     void formatGivesAVoterItsNewDisk() {
-        NodeIdentity before = NodeFormat.format(controller(THREE, a), CLUSTER);
+        NodeIdentity before = formatForStart(controller(THREE, a), CLUSTER);
 
-        NodeFormat.format(controller(THREE, a, b), null);
+        formatForStart(controller(THREE, a, b), null);
 
         NodeIdentity after = NodeFormat.readOrFormat(controller(THREE, a, b), CLUSTER);
         assertThat(after.directories()).hasSize(2).containsAll(before.directories());
@@ -119,7 +119,7 @@ class StartRulesTest {
 
     @Test
     void anOnlyVoterThatOthersMayHaveJoinedStartsOnceFormattedAndTakesANewSecondDisk() {
-        NodeIdentity formatted = NodeFormat.format(reachable(Map.of(), a), CLUSTER);
+        NodeIdentity formatted = formatForStart(reachable(Map.of(), a), CLUSTER);
 
         assertThat(NodeFormat.readOrFormat(reachable(Map.of(), a, b), null).directories())
                 .hasSize(2)
@@ -240,7 +240,7 @@ class StartRulesTest {
         Files.createDirectory(b.resolve("orders-0"));
         Files.delete(b.resolve("meta.properties"));
 
-        NodeFormat.format(controller(Map.of(), a, b), null);
+        formatForStart(controller(Map.of(), a, b), null);
 
         assertThat(NodeFormat.readOrFormat(controller(Map.of(), a, b), null).directories())
                 .isEqualTo(before.directories());
@@ -252,7 +252,7 @@ class StartRulesTest {
         registered(a, before.directories());
         Files.delete(a.resolve("meta.properties"));
 
-        NodeFormat.format(controller(Map.of(), a), CLUSTER);
+        formatForStart(controller(Map.of(), a), CLUSTER);
 
         assertThat(NodeFormat.readOrFormat(controller(Map.of(), a), null).directories())
                 .isEqualTo(before.directories());
@@ -267,7 +267,7 @@ class StartRulesTest {
             registered(metadata, before.directories().subList(0, 1));
             Files.delete(metadata.resolve("meta.properties"));
 
-            NodeFormat.format(withMetadataIn(metadata, data, quorum), null);
+            formatForStart(withMetadataIn(metadata, data, quorum), null);
 
             assertThat(NodeFormat.readOrFormat(withMetadataIn(metadata, data, quorum), null)
                             .directories())
@@ -282,7 +282,7 @@ class StartRulesTest {
         Files.createDirectory(b);
         Files.move(a.resolve("__cluster_metadata-0"), b.resolve("__cluster_metadata-0"));
 
-        assertThatThrownBy(() -> NodeFormat.format(withMetadataIn(b, a), null)).hasMessageContaining("back there");
+        assertThatThrownBy(() -> formatForStart(withMetadataIn(b, a), null)).hasMessageContaining("back there");
 
         assertThat(b.resolve("meta.properties")).doesNotExist();
     }
@@ -293,14 +293,14 @@ class StartRulesTest {
         Files.createDirectory(a.resolve("orders-0"));
         Files.delete(a.resolve("meta.properties"));
 
-        assertThatThrownBy(() -> NodeFormat.format(broker(a), null)).hasMessageContaining("-t CLUSTER_ID");
+        assertThatThrownBy(() -> formatForStart(broker(a), null)).hasMessageContaining("-t CLUSTER_ID");
     }
 
     @Test
     void aNodeThatJoinsAClusterInventsNoClusterId() {
         assertRefused(broker(a), null, "-t CLUSTER_ID", "highwater.cluster.id");
         for (NodeSettings joining : List.of(broker(a), controller(THREE, a))) {
-            assertThatThrownBy(() -> NodeFormat.format(joining, null)).hasMessageContaining("-t CLUSTER_ID");
+            assertThatThrownBy(() -> formatForStart(joining, null)).hasMessageContaining("-t CLUSTER_ID");
         }
         assertThatThrownBy(() -> NodeFormat.format(controller(Map.of(), a), null, InitialVoters.joining()))
                 .hasMessageContaining("-t CLUSTER_ID");
@@ -374,5 +374,9 @@ class StartRulesTest {
                 .hasMessageContainingAll(words)
                 .message()
                 .hasLineCount(1);
+    }
+
+    private static NodeIdentity formatForStart(NodeSettings settings, @Nullable String clusterId) {
+        return NodeFormat.formatForStart(settings, clusterId, null, OtherControllers.NOT_ASKED);
     }
 }

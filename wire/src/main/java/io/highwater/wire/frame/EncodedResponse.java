@@ -11,10 +11,4 @@ import java.util.List;
  * @param sizeBytes all bytes, the four of the length included
  * @param fieldBytes the bytes that are not records, which are in memory of the response's own
  */
-public record EncodedResponse(List<ReferenceCounted> parts, long sizeBytes, int fieldBytes) {
-
-    /** Releases every part, for a response that will not be written. */
-    public void release() {
-        parts.forEach(ReferenceCounted::release);
-    }
-}
+public record EncodedResponse(List<ReferenceCounted> parts, long sizeBytes, int fieldBytes) {}

@@ -100,7 +100,7 @@ class ResponseEncoderTest {
         EncodedResponse encoded = encode(fetch(leased("one"), leased("two")));
         assertThat(released).hasValue(0);
 
-        encoded.release();
+        encoded.parts().forEach(ReferenceCounted::release);
 
         assertThat(released).hasValue(2);
     }
@@ -147,7 +147,7 @@ class ResponseEncoderTest {
 
         assertThat(encoded.parts()).hasSize(1);
         assertThat(released).hasValue(1);
-        encoded.release();
+        encoded.parts().forEach(ReferenceCounted::release);
     }
 
     @Test

@@ -65,7 +65,7 @@ class ConditionLogTest {
                 false,
                 List.of(),
                 null,
-                new NodeFacts.RefusedClients(List.of()),
+                new NodeFacts.RefusedClients(List.of(), List.of()),
                 List.of());
 
         assertThat(old).isEqualTo(new NodeFacts.Refusals(List.of("The topic t cannot be created"), List.of("is full")));

@@ -234,7 +234,7 @@ class GroupDiagnosisTest {
                 false,
                 List.of(),
                 null,
-                new NodeFacts.RefusedClients(List.of()),
+                new NodeFacts.RefusedClients(List.of(), List.of()),
                 List.of());
         return new Evidence(
                 ClusterImage.empty(),
