@@ -295,8 +295,8 @@
     <snappy.version>1.1.10.12</snappy.version>
     <zstd.version>1.5.7-29</zstd.version>
 
-    <slf4j.version>2.0.17</slf4j.version>
-    <logback.version>1.5.38</logback.version>
+    <slf4j.version>2.0.19</slf4j.version>
+    <logback.version>1.6.8</logback.version>
     <jspecify.version>1.0.0</jspecify.version>
     <micrometer.version>1.18.0</micrometer.version>
     <caffeine.version>3.2.4</caffeine.version>

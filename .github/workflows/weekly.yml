@@ -22,7 +22,7 @@ jobs:
         stage: [upgrade, takeover, older-kafka, applications, foreign, measure, soak, lifecycle, fuzz, coverage]
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
           fetch-depth: 0 # the upgrade builds the last release

@@ -7,9 +7,9 @@ runs:
       run: |
         git config --global --add safe.directory "$GITHUB_WORKSPACE"
         apt-get install -y --no-install-recommends bzip2 curl openjdk-17-jdk-headless procps python3 unzip xz-utils
-    - uses: actions/setup-node@v4
+    - uses: actions/setup-node@v7
       with:
         node-version: 20
-    - uses: mamba-org/setup-micromamba@v2
+    - uses: mamba-org/setup-micromamba@v3
       with:
         init-shell: none
