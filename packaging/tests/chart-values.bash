@@ -31,6 +31,9 @@ check_settings() {
     check 'also with a variable' fails_with 'end with the pod' render '{env: [{name: KAFKA_METADATA_LOG_DIR, value: /tmp/a}]}'
     check 'the probes keep their port' fails_with 'use 9404' render '{settings: {highwater.http.port: 9999}}'
     check 'an update waits between pods' prints 'minReadySeconds: 60' render '{}'
+    check 'also before Kubernetes 1.34' prints 'initialDelaySeconds: 60' render '{}' --kube-version 1.33.4-eks-1
+    check 'the pods can have another name' prints 0@bus-0.bus.default render '{fullnameOverride: bus}'
+    check 'and a priority' prints '"high"' pod_of 'priorityClassName: high' .spec.priorityClassName
     check 'a list has commas' prints log.cleanup.policy=compact,delete render '{settings: {log.cleanup.policy: [compact, delete]}}'
     check 'a large number has no exponent' prints log.retention.bytes=500000000000 render '{settings: {log.retention.bytes: 500000000000}}'
     check 'a number is not rounded' fails_with 'in quotes' render '{settings: {log.retention.ms: 9223372036854775807}}'
@@ -108,6 +111,14 @@ check_backups() {
         pod_of "backup: {$store, secretName: a}" '[.spec.containers[0].env[].valueFrom.secretKeyRef | values | [.name, .key]]'
     check 'backups are daily, and do not overlap' prints '["0 2 * * *","Forbid"]' job_of "backup: {$store}" '[.schedule, .concurrencyPolicy]'
     check 'the schedule can be chosen' prints '"@hourly"' job_of "backup: {$store, schedule: '@hourly'}" .schedule
+    check 'and its time zone' prints '"Etc/UTC"' job_of "backup: {$store, timeZone: Etc/UTC}" .timeZone
+    check 'a backup has a deadline, also with the values of 0.5' prints 43200 \
+        job_of "backup: {$store, activeDeadlineSeconds: null}" .jobTemplate.spec.activeDeadlineSeconds
+    check 'its pod takes the usual values' prints '["b","d","high",{"limits":{"cpu":1}},["--wait","9"]]' job_of \
+        "priorityClassName: high, backup: {$store, podLabels: {a: b}, podAnnotations: {c: d}, resources: {limits: {cpu: 1}}, extraArgs: [--wait, 9]}" \
+        '.jobTemplate.spec.template | [.metadata.labels.a, .metadata.annotations.c, .spec.priorityClassName, (.spec.containers[0] | .resources, .command[-2:])]'
+    refuses 'by that label' "backup: {$store, podLabels: {app.kubernetes.io/name: highwater}}"
+    refuses 'under that prefix' "backup: {$store, podAnnotations: {highwater.io/start.sh: a}}"
     check 'the pod of a backup does not count as a node' prints '"highwater-backup"' \
         job_of "backup: {$store}" '.jobTemplate.spec.template.metadata.labels["app.kubernetes.io/name"]'
     check 'a long name leaves room for those of Jobs' prints "name: $(printf 'a%.0s' {1..45})-backup" \
@@ -144,7 +155,7 @@ comparable() {
 renders_as_before() { # CHART
     local values
     for values in "$tests"/chart-0.4/*.yaml; do
-        chart=$1 render "$(< "$values")" --set image.tag=own | comparable | diff "${values%.yaml}.jsonl" - || return
+        chart=$1 render "$(< "$values")" --set image.tag=own --kube-version 1.34.0 | comparable | diff "${values%.yaml}.jsonl" - || return
     done
 }
 
@@ -154,6 +165,7 @@ renders_without_newer_defaults() {
     tar -x -C older -f "$chart"
     sed -i -E '/^(minReadySeconds|backup|externalAccess|service|pod|containerSecurity|extraVolume|rackAwareness|topologySpread)/,/^($|#)/d' \
         older/highwater/values.yaml
+    sed -i -E '/^(fullnameOverride|priorityClassName):/d' older/highwater/values.yaml
     renders_as_before older/highwater
 }
 

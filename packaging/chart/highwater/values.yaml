@@ -4,6 +4,8 @@ nodes: 3
 controllers: 3
 # By default it follows from the namespace and the name of the release.
 clusterId: ""
+# The name of the pods and their Service, in place of the release's. It cannot change later, because the volumes have it.
+fullnameOverride: ""
 clusterDomain: cluster.local
 # A pod that is to stop waits for at most so long while "highwater can-stop" says no. With 0 it does not ask.
 stopWaitSeconds: 60
@@ -111,6 +113,17 @@ backup:
   keep: 0
   # Of the CronJob. Empty for none.
   schedule: "0 2 * * *"
+  # Of the schedule, such as Europe/Berlin. By default that of Kubernetes' controller manager.
+  timeZone: ""
+  # Kubernetes ends a run after so long, also one whose pod is pending. The next run reuses what it has uploaded.
+  activeDeadlineSeconds: 43200
+  # More options of "highwater backup", such as [--wait, "600", --exclude-topics, "scratch-*"].
+  extraArgs: []
+  # Of the CronJob's pod, which does not get those of the nodes.
+  podLabels: {}
+  podAnnotations: {}
+  # By default 100m of CPU and 512Mi of memory.
+  resources: {}
   # The id of a backup. The pods then only fill their empty volumes from it, and start no node.
   restore: ""
 
@@ -125,6 +138,8 @@ monitoring:
   # More fields of the PodMonitor's endpoint, such as basicAuth.
   endpoint: {}
 
+# These three also hold for the pod of a backup.
+priorityClassName: ""
 nodeSelector: {}
 tolerations: []
 # By default the pods prefer different machines.

@@ -1,7 +1,7 @@
 {{/* Short enough for the names that Kubernetes derives from that of a StatefulSet. A parent chart has the release's own name. */}}
 {{- define "highwater.name" -}}
 {{- $suffix := ternary (print "-" .Chart.Name) "" (contains "/charts/" .Template.BasePath) -}}
-{{- .Release.Name | trunc (sub 52 (len $suffix) | int) | trimSuffix "-" }}{{ $suffix -}}
+{{- .Values.fullnameOverride | default (print (.Release.Name | trunc (sub 52 (len $suffix) | int) | trimSuffix "-") $suffix) -}}
 {{- end -}}
 
 {{- define "highwater.labels" -}}

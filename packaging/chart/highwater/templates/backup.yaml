@@ -13,9 +13,14 @@ metadata:
     {{- include "highwater.labels" . | nindent 4 }}
 spec:
   schedule: {{ quote $schedule }}
+  {{- with $backup.timeZone }}
+  timeZone: {{ quote . }}
+  {{- end }}
   concurrencyPolicy: Forbid
   jobTemplate:
     spec:
+      # Without it, one pod that never ends would forbid all later backups.
+      activeDeadlineSeconds: {{ $backup.activeDeadlineSeconds | default 43200 | int }}
       backoffLimit: 3
       template:
         metadata:
@@ -23,7 +28,13 @@ spec:
           labels:
             app.kubernetes.io/name: highwater-backup
             app.kubernetes.io/instance: {{ quote .Release.Name }}
+            {{- with $backup.podLabels }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
           annotations:
+            {{- with $backup.podAnnotations }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
             highwater.io/start.sh: |
               {{- .Files.Get "files/start.sh" | nindent 14 }}
         spec:
@@ -35,14 +46,17 @@ spec:
           enableServiceLinks: false
           securityContext: {{ include "highwater.podSecurity" . }}
           imagePullSecrets: {{ toJson .Values.image.pullSecrets }}
+          {{- with .Values.priorityClassName }}
+          priorityClassName: {{ quote . }}
+          {{- end }}
           nodeSelector: {{ toJson .Values.nodeSelector }}
           tolerations: {{ toJson .Values.tolerations }}
           containers:
             # It only leads the steps. The brokers upload, so it needs neither the store nor its Secret.
             - name: backup
               {{- include "highwater.image" . | nindent 14 }}
-              command: [/bin/bash, /mnt/shared/config/start.sh, backup, --bootstrap-server, {{ join "," $servers | quote }}]
-              resources: {requests: {cpu: 100m, memory: 512Mi}, limits: {memory: 512Mi}}
+              command: [/bin/bash, /mnt/shared/config/start.sh, backup, --bootstrap-server, {{ join "," $servers | quote }}{{ range $backup.extraArgs }}, {{ quote . }}{{ end }}]
+              resources: {{ with $backup.resources }}{{ toJson . }}{{ else }}{requests: {cpu: 100m, memory: 512Mi}, limits: {memory: 512Mi}}{{ end }}
               securityContext: {{ include "highwater.containerSecurity" . }}
               volumeMounts:
                 - {name: settings, mountPath: /mnt/shared/config}

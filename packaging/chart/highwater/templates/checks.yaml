@@ -1,4 +1,4 @@
-{{- if not (regexMatch "^[a-z][-a-z0-9]*$" .Release.Name) }}
+{{- if not (regexMatch "^[a-z][-a-z0-9]*$" (.Values.fullnameOverride | default .Release.Name)) }}
 {{- fail "the release's name becomes that of a Service, so it must begin with a letter and have no dot" }}
 {{- end }}
 {{- $controllers := int .Values.controllers }}
@@ -9,6 +9,14 @@
 {{- $installed := dig "metadata" "annotations" "highwater.io/controllers" "" . }}
 {{- if and $installed (ne (int $installed) $controllers) }}
 {{- fail (printf "controllers must stay %s: the voters of the quorum are fixed" $installed) }}
+{{- end }}
+{{- else }}
+{{- if .Release.IsUpgrade }}
+{{- range (lookup "apps/v1" "StatefulSet" .Release.Namespace "").items }}
+{{- if deepEqual .spec.selector.matchLabels (include "highwater.labels" $ | fromYaml) }}
+{{- fail (printf "the name must stay %s: with another fullnameOverride, the pods would get new, empty volumes" .metadata.name) }}
+{{- end }}
+{{- end }}
 {{- end }}
 {{- end }}
 {{- $settings := .Values.settings | default dict }}
@@ -42,7 +50,7 @@
 {{- fail "runAsUser is 0, so runAsNonRoot would keep the pods from starting" }}
 {{- end }}
 
-{{- $labels := dict "podLabels" .Values.podLabels "service.labels" (.Values.service).labels "externalAccess.service.labels" ((.Values.externalAccess).service).labels }}
+{{- $labels := dict "podLabels" .Values.podLabels "backup.podLabels" (.Values.backup).podLabels "service.labels" (.Values.service).labels "externalAccess.service.labels" ((.Values.externalAccess).service).labels }}
 {{- range $value, $given := $labels }}
 {{- range $label, $_ := include "highwater.labels" $ | fromYaml }}
 {{- if hasKey ($given | default dict) $label }}
@@ -53,7 +61,7 @@
 {{- if and (.Values.rackAwareness).enabled (hasKey (.Values.podLabels | default dict) "topology.kubernetes.io/zone") }}
 {{- fail "podLabels cannot have topology.kubernetes.io/zone: with rackAwareness, all pods would be in one rack" }}
 {{- end }}
-{{- range $annotation, $_ := .Values.podAnnotations }}
+{{- range $annotation := keys (.Values.podAnnotations | default dict) ((.Values.backup).podAnnotations | default dict) }}
 {{- if hasPrefix "highwater.io/" $annotation }}
 {{- fail (printf "podAnnotations cannot have %s: the chart keeps its files under that prefix" $annotation) }}
 {{- end }}

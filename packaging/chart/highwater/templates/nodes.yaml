@@ -1,6 +1,7 @@
 {{- $hasRacks := (.Values.rackAwareness).enabled -}}
 {{- $isExternal := (.Values.externalAccess).enabled -}}
 {{- $restore := (.Values.backup).restore -}}
+{{- $pause := ternary .Values.minReadySeconds 60 (hasKey .Values "minReadySeconds") | int -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -14,7 +15,7 @@ spec:
   serviceName: {{ include "highwater.name" . | quote }}
   # No pod is ready without a quorum, so all must start together. An update still takes one pod at a time.
   podManagementPolicy: Parallel
-  minReadySeconds: {{ ternary .Values.minReadySeconds 60 (hasKey .Values "minReadySeconds") | int }}
+  minReadySeconds: {{ $pause }}
   selector:
     matchLabels:
       {{- include "highwater.labels" . | nindent 6 }}
@@ -43,6 +44,9 @@ spec:
       terminationGracePeriodSeconds: {{ add 300 .Values.stopWaitSeconds }}
       securityContext: {{ include "highwater.podSecurity" . }}
       imagePullSecrets: {{ toJson .Values.image.pullSecrets }}
+      {{- with .Values.priorityClassName }}
+      priorityClassName: {{ quote . }}
+      {{- end }}
       nodeSelector: {{ toJson .Values.nodeSelector }}
       tolerations: {{ toJson .Values.tolerations }}
       affinity:
@@ -120,6 +124,10 @@ spec:
           # An update or an eviction goes on only when the last pod's replicas are in sync.
           readinessProbe:
             httpGet: {path: /readyz/in-sync, port: http, scheme: {{ include "highwater.scheme" . | upper }}}
+            {{- if semverCompare "<1.34.0-0" .Capabilities.KubeVersion.Version }}
+            # These versions ignore minReadySeconds in an update of Parallel pods.
+            initialDelaySeconds: {{ $pause }}
+            {{- end }}
             periodSeconds: 2
             timeoutSeconds: 2
           {{- if and .Values.stopWaitSeconds (ge (int .Values.controllers) 3) }}
