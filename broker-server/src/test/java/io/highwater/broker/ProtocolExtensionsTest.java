@@ -145,7 +145,7 @@ class ProtocolExtensionsTest {
 
     @Test
     void aStepOfABackupKeepsItsNames() {
-        var step = new BackupStep(BackupStep.Kind.HOLD, "1a2b3c4d", List.of(1), BackupStep.Results.uploaded(7));
+        var step = new BackupStep(BackupStep.Kind.HOLD, "1a2b3c4d", List.of(1), BackupStep.Results.uploaded(7), null);
 
         assertThat(step.name())
                 .startsWith("highwater.backup.step:{")

@@ -7,10 +7,13 @@ import io.highwater.broker.backup.store.BackupId;
 import io.highwater.broker.backup.store.BackupStore;
 import io.highwater.broker.backup.store.Extent;
 import io.highwater.broker.backup.store.LogIndex;
+import io.highwater.broker.backup.store.StoreRetries;
 import io.highwater.broker.limits.memory.HeapBound;
 import io.highwater.broker.time.Clock;
 import io.highwater.coordination.history.Phrases;
+import io.highwater.tiering.store.MissingObjectException;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
@@ -22,6 +25,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +40,7 @@ final class BackupSession {
 
     private final String attemptId;
     private final List<Integer> brokers;
+    private final BackupStep.Options options;
     private final BackupServices services;
     private final BackupStore store;
     private final Executor worker;
@@ -42,6 +48,9 @@ final class BackupSession {
     private final ScheduledFuture<?> watching;
     private final CompletableFuture<Void> over = new CompletableFuture<>();
     private final AtomicLong uploadedBytes = new AtomicLong();
+
+    /** The latest failure of the store that the command has not been sent. */
+    private final AtomicReference<@Nullable String> storeFailure = new AtomicReference<>();
 
     /** Guarded by this. */
     private final Map<Kind, CompletableFuture<Answer>> steps = new EnumMap<>(Kind.class);
@@ -60,7 +69,8 @@ final class BackupSession {
         this.attemptId = first.attemptId();
         this.brokers = first.brokers();
         this.services = services;
-        this.store = store;
+        this.options = Objects.requireNonNullElse(first.options(), BackupStep.Options.DEFAULT);
+        this.store = store.with(new StoreRetries(options.waitMs(), this::onRetry));
         this.worker = worker;
         this.cut = new Cut(services);
         this.watching =
@@ -88,7 +98,10 @@ final class BackupSession {
     }
 
     Answer progress() {
-        return Answer.running(uploadedBytes.get(), leftBytes);
+        return Answer.running(
+                uploadedBytes.get(),
+                leftBytes,
+                Stream.ofNullable(storeFailure.getAndSet(null)).toList());
     }
 
     /** Begins the step, unless it has been asked before. */
@@ -145,7 +158,7 @@ final class BackupSession {
 
     private Answer run(BackupStep step) throws IOException {
         boolean isFirst = brokers.get(0) == services.nodeId();
-        FirstBrokerSteps first = new FirstBrokerSteps(services, store, brokers);
+        FirstBrokerSteps first = new FirstBrokerSteps(services, store, brokers, options);
         switch (step.kind()) {
             case OPEN -> {
                 return isFirst ? first.open() : Answer.DONE;
@@ -174,23 +187,36 @@ final class BackupSession {
         return Answer.DONE;
     }
 
-    private Answer upload(BackupStep step) throws IOException {
-        BackupCatalog catalog;
+    private void onRetry(String reason) throws TryAgainException {
+        checkNotEnded();
+        Backups.LOG.info("The backup tries its store again: {}", reason);
+        storeFailure.set("broker " + services.nodeId() + ": " + reason);
+    }
+
+    /** A client of NFS can remember for a minute that a folder was missing, so that is worth another attempt. */
+    private BackupCatalog readCatalog(BackupStep step) throws IOException {
+        boolean seesStore = store.exists();
         try {
-            catalog = store.readJson(Objects.requireNonNull(step.results().catalog()), BackupCatalog.class);
+            return store.readJson(Objects.requireNonNull(step.results().catalog()), BackupCatalog.class);
         } catch (IOException e) {
-            throw new IOException("it cannot read what broker " + brokers.get(0)
+            if (seesStore && !(e instanceof MissingObjectException)) {
+                throw e;
+            }
+            throw new TryAgainException("it cannot read what broker " + brokers.get(0)
                     + " has just stored; all brokers need the same store: " + e.getMessage());
         }
-        List<LeaderSnapshot> logs = cut.confirm(catalog);
+    }
+
+    private Answer upload(BackupStep step) throws IOException {
+        List<LeaderSnapshot> logs = cut.confirm(readCatalog(step));
         UploadPace pace = new UploadPace(
                 () -> services.config().current().getLong("highwater.backup.bytes.per.second"),
                 HeapBound.BACKUP.bytes(),
                 this::checkNotEnded,
                 uploadedBytes);
         SnapshotBatches batches = new SnapshotBatches(pace);
-        Map<String, List<LogIndex.Piece>> reusable =
-                new ReusablePieces(store, batches, pace).find(idOf(step).tag(), logs);
+        ReusablePieces stored = new ReusablePieces(store, batches, pace);
+        Map<String, List<LogIndex.Piece>> reusable = stored.find(idOf(step).tag(), logs);
         Extent index;
         try (ObjectWriter objects = new ObjectWriter(store, prefix(step) + "." + services.nodeId(), pace)) {
             index = new LogUpload(objects, batches, pace).run(logs, reusable);
@@ -199,15 +225,13 @@ final class BackupSession {
                 .filter(log -> log.startOffset() > log.records().startOffset())
                 .map(log -> log.replica().topicPartition() + " at " + log.startOffset())
                 .toList();
+        List<String> warnings = new ArrayList<>(stored.warnings());
+        if (!shortened.isEmpty()) {
+            warnings.add("tiered records were deleted before their upload, so these logs start later: "
+                    + Phrases.list(shortened));
+        }
         return new Answer(
-                true,
-                new BackupStep.Results(null, null, null, List.of(index), uploadedBytes.get()),
-                0,
-                null,
-                shortened.isEmpty()
-                        ? List.of()
-                        : List.of("tiered records were deleted before their upload, so these logs start later: "
-                                + Phrases.list(shortened)));
+                true, new BackupStep.Results(null, null, null, List.of(index), uploadedBytes.get()), 0, null, warnings);
     }
 
     private String prefix(BackupStep step) throws IOException {

@@ -1,10 +1,14 @@
 package io.highwater.broker.backup;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.highwater.broker.backup.store.Extent;
 import io.highwater.broker.backup.store.Manifest;
+import io.highwater.broker.backup.store.StoreRetries;
 import io.highwater.broker.cluster.balance.state.MoveJson;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.apache.kafka.common.internals.Topic;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,8 +18,14 @@ import org.jspecify.annotations.Nullable;
  * @param attemptId tells one attempt from another
  * @param brokers all that take part; the first does what only one must do
  * @param results of the steps before, of all brokers
+ * @param options only with {@link Kind#OPEN}, and never from release 0.5
  */
-public record BackupStep(Kind kind, String attemptId, List<Integer> brokers, Results results) {
+public record BackupStep(
+        Kind kind,
+        String attemptId,
+        List<Integer> brokers,
+        Results results,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Options options) {
     private static final String PREFIX = "highwater.backup.step:";
 
     /** In their order. Each begins when all brokers have done the one before. */
@@ -37,6 +47,29 @@ public record BackupStep(Kind kind, String attemptId, List<Integer> brokers, Res
         FINISH,
         /** Also after a failure. */
         END
+    }
+
+    /**
+     * Those of the command that the brokers need.
+     *
+     * @param waitMs how long a request to the store is tried again
+     * @param excludedTopics names, or their beginnings before a {@code *}
+     */
+    public record Options(long waitMs, List<String> excludedTopics) {
+        static final Options DEFAULT =
+                new Options(TimeUnit.SECONDS.toMillis(StoreRetries.DEFAULT_WAIT_SECONDS), List.of());
+
+        boolean excludes(String topic) {
+            return excludedTopics.stream().anyMatch(pattern -> matches(pattern, topic));
+        }
+
+        /** The cut needs the internal topics. */
+        static boolean matches(String pattern, String topic) {
+            return !Topic.isInternal(topic)
+                    && (pattern.endsWith("*")
+                            ? topic.regionMatches(0, pattern, 0, pattern.length() - 1)
+                            : topic.equals(pattern));
+        }
     }
 
     /**
@@ -84,8 +117,8 @@ public record BackupStep(Kind kind, String attemptId, List<Integer> brokers, Res
             return new Answer(true, results, 0, null, List.of());
         }
 
-        static Answer running(long uploadedBytes, long leftBytes) {
-            return new Answer(false, Results.uploaded(uploadedBytes), leftBytes, null, List.of());
+        static Answer running(long uploadedBytes, long leftBytes, List<String> warnings) {
+            return new Answer(false, Results.uploaded(uploadedBytes), leftBytes, null, warnings);
         }
     }
 

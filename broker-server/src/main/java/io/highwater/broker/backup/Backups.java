@@ -45,7 +45,6 @@ public final class Backups {
     private static final long ANSWER_AFTER_MS = 1_000;
 
     private static final long LOOK_AT_STORE_MINUTES = 5;
-    private static final String USAGE_FILE = "backup-store-in-use";
     private static final long NEVER = Long.MIN_VALUE;
 
     private final BackupServices services;
@@ -77,7 +76,7 @@ public final class Backups {
         this.store = BackupStore.open(
                 services.config().current(),
                 ObjectWriter.UPLOADS + 1,
-                services.config().current().logDirs().get(0).resolve(USAGE_FILE));
+                BackupStore.usageFileOf(services.config().current()));
     }
 
     /** Takes the steps out of DescribeConfigs, whose handler the router must have already. */

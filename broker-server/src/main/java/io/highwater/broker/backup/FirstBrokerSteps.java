@@ -20,6 +20,7 @@ import io.highwater.controlplane.MetadataIdentity;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.controlplane.TieredIndex;
 import io.highwater.controlplane.TopicView;
+import io.highwater.coordination.history.Phrases;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -32,7 +33,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.config.ConfigResource;
 
 /** What one broker does for all: it names a backup, stores the metadata, and writes the manifest. For the worker. */
-record FirstBrokerSteps(BackupServices services, BackupStore store, List<Integer> brokers) {
+record FirstBrokerSteps(BackupServices services, BackupStore store, List<Integer> brokers, BackupStep.Options options) {
 
     /** A backup has the remote records themselves, and so needs no index of tiered storage. */
     static boolean isInCatalog(String topic) {
@@ -50,7 +51,15 @@ record FirstBrokerSteps(BackupServices services, BackupStore store, List<Integer
         BackupId id = newest == null
                 ? new BackupId(now, histories.freeTag(services.clusterId()))
                 : new BackupId(Math.max(now, newest.epochSecond() + 1), newest.tag());
-        return Answer.done(new Results(id.toString(), null, null, List.of(), 0));
+        List<String> idle = options.excludedTopics().stream()
+                .filter(pattern ->
+                        image.topicNames().stream().noneMatch(name -> BackupStep.Options.matches(pattern, name)))
+                .toList();
+        List<String> warnings = idle.isEmpty()
+                ? List.of()
+                : List.of("--exclude-topics leaves out nothing for " + Phrases.list(idle)
+                        + ": there is no such topic, or it is internal");
+        return new Answer(true, new Results(id.toString(), null, null, List.of(), 0), 0, null, warnings);
     }
 
     /** Stores Kafka's records and the catalog. */
@@ -89,7 +98,8 @@ record FirstBrokerSteps(BackupServices services, BackupStore store, List<Integer
                 all.uploadedBytes(),
                 metadata,
                 storedCatalog,
-                all.indexes());
+                all.indexes(),
+                options.excludedTopics());
         store.putManifest(manifest);
         Backups.LOG.info("The backup {} is complete", id);
         List<String> warnings = new ArrayList<>(expire(id, progress));
@@ -119,9 +129,9 @@ record FirstBrokerSteps(BackupServices services, BackupStore store, List<Integer
         for (Extent index : indexes) {
             store.readIndex(index, log -> {
                 for (LogIndex.Piece piece : log.pieces()) {
-                    if (!present.contains(piece.bytes().object())) {
-                        throw new TryAgainException(
-                                store.locationOf(piece.bytes().object()) + " has vanished during the backup");
+                    if (!present.has(piece.bytes())) {
+                        throw new TryAgainException(store.locationOf(
+                                        piece.bytes().object()) + " was deleted, cut or archived during the backup");
                     }
                 }
                 bytes.addAndGet(log.sizeBytes());
@@ -136,20 +146,22 @@ record FirstBrokerSteps(BackupServices services, BackupStore store, List<Integer
         try {
             BackupHistories histories = new BackupHistories(store);
             BackupHistory own = histories.of(newest);
+            List<String> warnings = new ArrayList<>();
             if (keep > 0) {
-                BackupExpiry.run(store, own, keep, false, progress)
-                        .expired()
-                        .forEach(id -> Backups.LOG.info("The backup {} has expired", id));
+                BackupExpiry.Result result = BackupExpiry.run(store, own, keep, false, progress);
+                result.expired().forEach(id -> Backups.LOG.info("The backup {} has expired", id));
+                warnings.addAll(result.warnings());
             }
             BackupId foreign = histories.newestOutside(own, services.clusterId());
             if (foreign == null) {
-                return List.of();
+                return warnings;
             }
             String warning = "this cluster does not continue the backup " + foreign
                     + ", which has its id, and so expires nothing of that history. If the cluster has lost its data,"
                     + " restore from there; highwater backup list shows all histories";
             Backups.LOG.warn("The store has another history: {}", warning);
-            return List.of(warning);
+            warnings.add(warning);
+            return warnings;
         } catch (IOException e) {
             Backups.LOG.warn("Old backups were not expired: {}", e.getMessage());
             return List.of("old backups were not expired: " + e.getMessage());
@@ -159,7 +171,7 @@ record FirstBrokerSteps(BackupServices services, BackupStore store, List<Integer
     private List<BackupCatalog.Topic> topicsOf(ClusterImage image) throws TryAgainException {
         List<BackupCatalog.Topic> topics = new ArrayList<>();
         for (TopicView topic : image.topics()) {
-            if (isInCatalog(topic.name())) {
+            if (isInCatalog(topic.name()) && !options.excludes(topic.name())) {
                 List<BackupCatalog.Partition> partitions = new ArrayList<>();
                 for (PartitionView partition : topic.partitions()) {
                     partitions.add(entryOf(partition));

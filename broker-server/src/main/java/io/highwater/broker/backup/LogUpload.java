@@ -77,7 +77,7 @@ final class LogUpload {
         if (Clock.SYSTEM.monotonicMs() - indexPutAtMs >= PUT_INDEX_EVERY_MS) {
             List<Log> soFar = new ArrayList<>(done);
             soFar.add(entryOf(present, itsPieces));
-            var unused = objects.putIndex(new LogIndex(soFar));
+            objects.putProgress(new LogIndex(soFar));
             indexPutAtMs = Clock.SYSTEM.monotonicMs();
         }
     }

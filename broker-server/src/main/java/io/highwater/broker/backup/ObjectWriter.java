@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
+import java.util.Locale;
 import java.util.zip.CRC32C;
 
 /** Packs batches into objects, and uploads a few of these at once. For the worker. */
@@ -76,13 +77,25 @@ final class ObjectWriter implements AutoCloseable {
         }
     }
 
-    /** Stores the index, behind all that has been appended. A later one replaces it. */
+    /** Stores the index, behind all that has been appended. */
     Extent putIndex(LogIndex index) throws IOException {
+        return putIndex(prefix, index);
+    }
+
+    /**
+     * The same for the next attempt, at most once for each object. It has a name of its own, because a store may refuse
+     * to replace an object, and a request that was given up may still arrive.
+     */
+    void putProgress(LogIndex index) throws IOException {
+        var unused = putIndex(String.format(Locale.ROOT, "%s.%07d", prefix, number), index);
+    }
+
+    private Extent putIndex(String name, LogIndex index) throws IOException {
         nextObject();
         while (!uploads.isEmpty()) {
             buffer = awaitOldest();
         }
-        return store.putJson(prefix + LogIndex.SUFFIX, index);
+        return store.putJson(name + LogIndex.SUFFIX, index);
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.highwater.broker.backup;
 
-import io.highwater.broker.backup.store.AlteredObjectException;
 import io.highwater.broker.backup.store.BackupId;
 import io.highwater.broker.backup.store.BackupStore;
 import io.highwater.broker.backup.store.Extent;
@@ -8,12 +7,11 @@ import io.highwater.broker.backup.store.LogIndex.Log;
 import io.highwater.broker.backup.store.LogIndex.Piece;
 import io.highwater.broker.backup.store.ObjectNames;
 import io.highwater.storage.log.LogSnapshot;
-import io.highwater.tiering.store.MissingObjectException;
+import io.highwater.tiering.store.UnreadableObjectException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +19,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +42,9 @@ final class ReusablePieces {
     private final BackupStore store;
     private final SnapshotBatches batches;
     private final UploadPace pace;
+
+    /** One of the objects whose pieces were wanted, and cannot be read. */
+    private @Nullable String unreadable;
 
     /** Pieces that have yet to be compared with the log. */
     private record Candidates(long firstDirtyOffset, List<Piece> pieces) {
@@ -71,19 +73,17 @@ final class ReusablePieces {
                 || Objects.requireNonNull(BackupId.ofObject(name)).compareTo(newest) > 0;
 
         Map<String, Candidates> unfinished = new HashMap<>();
-        for (String name : present.indexes()
-                .filter(isSince)
-                .sorted(Comparator.reverseOrder())
-                .limit(MAX_UNFINISHED_INDEXES)
-                .toList()) {
-            unlessLost(() ->
-                    store.readIndex(name, log -> add(log, wanted, isSince.and(present::contains), unfinished)));
+        for (String name : latestOfEachUpload(present.indexes().filter(isSince))) {
+            unlessLost(() -> store.readIndex(
+                    name,
+                    log -> add(log, wanted, bytes -> isSince.test(bytes.object()) && present.has(bytes), unfinished)));
         }
         Map<String, Candidates> complete = new HashMap<>();
         if (newest != null) {
             unlessLost(() -> {
                 for (Extent index : store.manifest(newest).indexes()) {
-                    unlessLost(() -> store.readIndex(index, log -> add(log, wanted, present::contains, complete)));
+                    unlessLost(() -> store.readIndex(
+                            index, log -> add(log, wanted, bytes -> isReadable(bytes, present), complete)));
                 }
             });
         }
@@ -105,16 +105,42 @@ final class ReusablePieces {
         return found;
     }
 
+    /** After {@link #find}. */
+    List<String> warnings() {
+        return unreadable == null
+                ? List.of()
+                : List.of(
+                        "records were uploaded again, because objects such as " + store.locationOf(unreadable)
+                                + " are missing, cut or archived. Earlier backups need them: check the store's lifecycle rules");
+    }
+
+    /** Of one broker in one attempt, each index has all that those before it have. Newest first. */
+    static List<String> latestOfEachUpload(Stream<String> indexes) {
+        NavigableMap<String, String> latest = new TreeMap<>();
+        indexes.sorted().forEachOrdered(name -> latest.put(name.replaceFirst("^((?:[^.]+\\.){3}).*", "$1"), name));
+        return latest.descendingMap().values().stream()
+                .limit(MAX_UNFINISHED_INDEXES)
+                .toList();
+    }
+
+    private boolean isReadable(Extent batches, ObjectNames present) {
+        boolean isThere = present.has(batches);
+        if (!isThere) {
+            unreadable = batches.object();
+        }
+        return isThere;
+    }
+
     private static void unlessLost(Read read) throws IOException {
         try {
             read.run();
-        } catch (AlteredObjectException | MissingObjectException e) {
+        } catch (UnreadableObjectException e) {
             Backups.LOG.warn("The logs of an earlier backup are uploaded again: {}", e.getMessage());
         }
     }
 
     /** Of several entries for a log, the one that reaches furthest stays. */
-    private void add(Log log, Map<String, LogSnapshot> wanted, Predicate<String> mayUse, Map<String, Candidates> found)
+    private void add(Log log, Map<String, LogSnapshot> wanted, Predicate<Extent> mayUse, Map<String, Candidates> found)
             throws IOException {
         pace.checkNotEnded();
         String key = LeaderSnapshot.keyOf(log.topicId(), log.partition());
@@ -127,7 +153,7 @@ final class ReusablePieces {
                 log.pieces().stream()
                         .filter(piece -> piece.to() > records.startOffset()
                                 && piece.to() <= records.endOffset()
-                                && mayUse.test(piece.bytes().object()))
+                                && mayUse.test(piece.bytes()))
                         .toList());
         Candidates other = found.get(key);
         if (!its.pieces.isEmpty()

@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 /** Tries the store of tiered storage. Unlike {@link StartChecks}, it finds what would not stop a start. */
 public final class TieredStoreCheck {
     /** Longer than the default limit of a call to S3, whose error says more. */
-    private static final Duration LIMIT = Duration.ofSeconds(45);
+    static final Duration LIMIT = Duration.ofSeconds(45);
 
     private TieredStoreCheck() {}
 

@@ -11,9 +11,11 @@ import io.highwater.controlplane.format.InitialVoters;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,6 +50,13 @@ record Arguments(CommandTable command, List<Given> options, List<String> operand
     /** Of an option that can be repeated. */
     List<String> values(Option option) {
         return all(option).stream().map(Given::value).toList();
+    }
+
+    /** Of an option that takes a list with commas, and can be repeated. */
+    Stream<String> items(Option option) {
+        return values(option).stream()
+                .flatMap(list -> Arrays.stream(list.split(",", -1)))
+                .map(String::strip);
     }
 
     private List<Given> all(Option option) {

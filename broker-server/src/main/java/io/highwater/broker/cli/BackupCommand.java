@@ -1,13 +1,16 @@
 package io.highwater.broker.cli;
 
+import io.highwater.broker.backup.BackupStep;
 import io.highwater.broker.backup.restore.NodeRestore;
 import io.highwater.broker.backup.store.BackupCheck;
 import io.highwater.broker.backup.store.BackupExpiry;
 import io.highwater.broker.backup.store.BackupHistories;
 import io.highwater.broker.backup.store.BackupHistory;
 import io.highwater.broker.backup.store.BackupId;
+import io.highwater.broker.backup.store.BackupLease;
 import io.highwater.broker.backup.store.BackupStore;
 import io.highwater.broker.backup.store.Manifest;
+import io.highwater.broker.backup.store.StoreRetries;
 import io.highwater.broker.boot.Reason;
 import io.highwater.broker.boot.StartRefusedException;
 import io.highwater.broker.cli.backup.BackupConsole;
@@ -29,8 +32,6 @@ import org.jspecify.annotations.Nullable;
 
 /** {@code highwater backup}: makes one as a client of the cluster; lists, verifies and expires them in their store. */
 record BackupCommand(BackupConsole console) implements Command {
-    static final int DEFAULT_WAIT_SECONDS = 60;
-
     @Override
     public int run(Arguments arguments) throws WrongUsageException, InterruptedException {
         List<String> operands = arguments.operands();
@@ -39,10 +40,11 @@ record BackupCommand(BackupConsole console) implements Command {
                 return make(arguments);
             }
             String named = operands.size() > 1 ? operands.get(1) : null;
-            try (BackupStore store = storeOf(arguments.configOfStore())) {
+            try (BackupStore store = storeOf(arguments.configOfStore(), arguments, console)) {
                 return switch (operands.get(0)) {
                     case "list" -> list(store);
                     case "verify" -> verify(store, choose(store, named));
+                    case "delete" -> delete(store, Objects.requireNonNull(BackupId.parse(operands.get(1))), arguments);
                     default -> expire(store, new BackupHistories(store).of(choose(store, named)), arguments);
                 };
             }
@@ -51,12 +53,18 @@ record BackupCommand(BackupConsole console) implements Command {
         }
     }
 
-    static BackupStore storeOf(BrokerConfig config) throws IOException {
+    /** Its calls outlast transient failures for the time of {@code --wait}. */
+    static BackupStore storeOf(BrokerConfig config, Arguments arguments, BackupConsole console) throws IOException {
         BackupStore store = BackupStore.open(config, NodeRestore.MAX_THREADS, null);
         if (store == null) {
             throw new IOException("no store is named: give -c FILE with " + BackupStore.SETTING);
         }
-        return store;
+        return store.with(new StoreRetries(waitMsOf(arguments), reason -> console.note("Trying again: " + reason)));
+    }
+
+    static long waitMsOf(Arguments arguments) {
+        String seconds = arguments.value(Option.WAIT);
+        return TimeUnit.SECONDS.toMillis(seconds == null ? StoreRetries.DEFAULT_WAIT_SECONDS : Long.parseLong(seconds));
     }
 
     /** The backup that the user names, or else the newest, if it is clear of which history. */
@@ -81,9 +89,9 @@ record BackupCommand(BackupConsole console) implements Command {
     }
 
     private int make(Arguments arguments) throws WrongUsageException, IOException, InterruptedException {
-        String wait = arguments.value(Option.WAIT);
-        Manifest made = new BackupRun(arguments.cluster(BalanceCommandLine.DEFAULT_SERVER), console)
-                .run(TimeUnit.SECONDS.toMillis(wait == null ? DEFAULT_WAIT_SECONDS : Long.parseLong(wait)));
+        BackupStep.Options options = new BackupStep.Options(
+                waitMsOf(arguments), arguments.items(Option.EXCLUDE_TOPICS).toList());
+        Manifest made = new BackupRun(arguments.cluster(BalanceCommandLine.DEFAULT_SERVER), console, options).run();
         console.result(
                 BackupConsole.fieldsOf(made),
                 List.of("The backup " + made.id() + " is complete: " + BackupConsole.describe(made) + "."));
@@ -130,14 +138,21 @@ record BackupCommand(BackupConsole console) implements Command {
     }
 
     private int verify(BackupStore store, BackupId id) throws IOException {
-        BackupCheck.Result result = BackupCheck.run(
-                store, id, (read, all) -> console.progress(Phrases.size(read) + " of " + Phrases.size(all) + " read"));
-        List<String> lines = new ArrayList<>(result.faults());
+        BackupLease lease = BackupLease.take(store, id, console::note);
+        BackupCheck.Result result;
+        try (lease) {
+            result = BackupCheck.run(store, id, topic -> true, console::onRead);
+        }
+        List<String> lines = new ArrayList<>(result.sentences());
         lines.add(
                 result.faults().isEmpty()
                         ? "The backup " + id + " is whole: " + Phrases.size(result.bytes()) + " read."
                         : "The backup " + id
-                                + " is not whole. Move the altered objects out of the store, and the next backup"
+                                + " is not whole"
+                                + (result.restorable()
+                                        ? "; restore --skip-corrupt brings back the rest"
+                                        : ", and cannot be restored")
+                                + ". Move the altered objects out of the store, and the next backup"
                                 + " uploads those of their records that the cluster still has.");
         console.result(result, lines);
         return result.faults().isEmpty() ? 0 : 1;
@@ -146,7 +161,16 @@ record BackupCommand(BackupConsole console) implements Command {
     private int expire(BackupStore store, BackupHistory history, Arguments arguments) throws IOException {
         int keep = Integer.parseInt(Objects.requireNonNull(arguments.value(Option.KEEP)));
         boolean isDryRun = arguments.has(Option.DRY_RUN);
-        BackupExpiry.Result result = BackupExpiry.run(store, history, keep, isDryRun, console::progress);
+        return report(BackupExpiry.run(store, history, keep, isDryRun, console::progress), isDryRun);
+    }
+
+    private int delete(BackupStore store, BackupId id, Arguments arguments) throws IOException {
+        boolean isDryRun = arguments.has(Option.DRY_RUN);
+        return report(BackupExpiry.deleteOne(store, id, isDryRun, console::progress), isDryRun);
+    }
+
+    private int report(BackupExpiry.Result result, boolean isDryRun) {
+        result.warnings().forEach(warning -> console.note("Warning: " + warning));
         List<String> lines = new ArrayList<>(result.expired());
         lines.add("%s %d backups and %d objects."
                 .formatted(

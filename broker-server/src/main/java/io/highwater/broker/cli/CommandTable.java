@@ -24,6 +24,7 @@ import static io.highwater.broker.cli.Option.UNREGISTER;
 import static io.highwater.broker.cli.Option.URL;
 import static io.highwater.broker.cli.Option.WAIT;
 
+import io.highwater.broker.backup.store.StoreRetries;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -120,21 +121,24 @@ enum CommandTable {
             new Row(WAIT, "ask again for so long while the answer is no"),
             new Row(JSON, "print the answer as JSON")),
     BACKUP(
-            "[list | verify [ID] | expire [ID]]",
-            "copy a running cluster to the brokers' highwater.backup.store; or list, verify or expire the backups there",
+            "[list | verify [ID] | expire [ID] | delete ID]",
+            "copy a running cluster to the brokers' highwater.backup.store; or list, verify, expire or delete the backups there",
             "0 if it is done, 1 if not, or if an object is missing or altered",
             Rows.SERVER,
             Rows.CLIENT,
             new Row(
                     WAIT,
-                    "try again for so long while a broker or partition is not ready; by default "
-                            + BackupCommand.DEFAULT_WAIT_SECONDS),
-            new Row(CONFIG, "for list, verify and expire, which need no cluster: a broker's file, with the store"),
+                    "try again for so long while the store fails, or the cluster is not ready; by default "
+                            + StoreRetries.DEFAULT_WAIT_SECONDS),
+            new Row(Option.EXCLUDE_TOPICS, "leave out these topics, with commas; a name may end in *"),
+            new Row(
+                    CONFIG,
+                    "for list, verify, expire and delete, which need no cluster: a broker's file, with the store"),
             Rows.SETTING,
             new Row(
                     Option.KEEP,
                     "for expire: how many of a cluster's newest backups stay; any ID of it names the cluster"),
-            new Row(DRY_RUN, "for expire: say what would be deleted, and change nothing"),
+            new Row(DRY_RUN, "for expire and delete: say what would be deleted, and change nothing"),
             new Row(JSON, "print the result as JSON")),
     RESTORE(
             "[ID]",
@@ -148,6 +152,12 @@ enum CommandTable {
             new Row(STANDALONE, Rows.ALONE),
             new Row(INITIAL_CONTROLLERS, Rows.LISTED),
             new Row(NO_INITIAL_CONTROLLERS, Rows.JOINING),
+            new Row(
+                    Option.SKIP_CORRUPT,
+                    "restore what is whole of a corrupt backup, and name the offsets that are lost"),
+            new Row(
+                    WAIT,
+                    "try again for so long while the store fails; by default " + StoreRetries.DEFAULT_WAIT_SECONDS),
             new Row(DRY_RUN, "say what would come back, and change nothing"),
             new Row(Option.FINISH, "give the topics of the restored, running cluster their retention and tiering back"),
             new Row(BOOTSTRAP_SERVER, "with --finish: " + Rows.SERVER.text()),

@@ -1,5 +1,6 @@
 package io.highwater.broker.cli;
 
+import io.highwater.broker.boot.BackupStoreCheck;
 import io.highwater.broker.boot.Reason;
 import io.highwater.broker.boot.RunningNode;
 import io.highwater.broker.boot.SecurityWarnings;
@@ -14,7 +15,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * {@code highwater doctor}: checks whether the broker would start and its tiered store works, and lists unsafe
+ * {@code highwater doctor}: checks whether the broker would start and its stores work, and lists unsafe
  * settings. If the node runs, it lists its conditions. Leaves nothing changed.
  */
 final class DoctorCommand implements Command {
@@ -56,6 +57,10 @@ final class DoctorCommand implements Command {
             out.println("It would start, but its replicas of tiered topics would be offline.");
             return 1;
         }
+        if (BackupStoreCheck.appliesTo(config) && !backupStoreWorks(config)) {
+            out.println("It would start, but could not use its backup store.");
+            return 1;
+        }
         out.println(
                 report.unchecked() == null
                         ? "It would start."
@@ -79,6 +84,13 @@ final class DoctorCommand implements Command {
             out.println("warning: cannot look for tiered topics in the metadata log: " + Reason.of(e));
             return List.of();
         }
+    }
+
+    private boolean backupStoreWorks(BrokerConfig config) {
+        out.println("Trying the backup store.");
+        Optional<String> problem = BackupStoreCheck.run(config, warning -> out.println("warning: " + warning));
+        problem.ifPresent(sentence -> out.println("error: " + sentence));
+        return problem.isEmpty();
     }
 
     private boolean storeWorks(BrokerConfig config) {

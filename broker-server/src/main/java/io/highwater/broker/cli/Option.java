@@ -30,6 +30,8 @@ enum Option {
     WAIT("SECONDS", "--wait"),
     EXECUTE("", "--execute"),
     KEEP("COUNT", "--keep"),
+    EXCLUDE_TOPICS("LIST", "--exclude-topics"),
+    SKIP_CORRUPT("", "--skip-corrupt"),
     BROKER_IDS("LIST", "--broker-ids"),
     TOPICS("LIST", "--topics"),
     FINISH("", "--finish"),

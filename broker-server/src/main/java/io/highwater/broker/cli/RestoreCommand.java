@@ -2,7 +2,11 @@ package io.highwater.broker.cli;
 
 import io.highwater.broker.backup.restore.NodeRestore;
 import io.highwater.broker.backup.restore.RestorePlan;
+import io.highwater.broker.backup.restore.SuspendedSettings;
 import io.highwater.broker.backup.store.BackupCatalog;
+import io.highwater.broker.backup.store.BackupCheck;
+import io.highwater.broker.backup.store.BackupId;
+import io.highwater.broker.backup.store.BackupLease;
 import io.highwater.broker.backup.store.BackupStore;
 import io.highwater.broker.backup.store.Manifest;
 import io.highwater.broker.boot.Node;
@@ -19,32 +23,40 @@ import io.highwater.controlplane.format.RestoredCluster;
 import io.highwater.coordination.history.Phrases;
 import io.highwater.storage.dir.DirectoryRefusedException;
 import io.highwater.tiering.store.ObjectStores;
+import io.highwater.tiering.store.UnreadableObjectException;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
+import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.internals.Topic;
+import org.jspecify.annotations.Nullable;
 
 /** {@code highwater restore}: says what comes back and restores one node, or finishes the restore of a running cluster. */
 record RestoreCommand(BackupConsole console) implements Command {
     @Override
     public int run(Arguments arguments) throws WrongUsageException, InterruptedException {
         try {
+            String named =
+                    arguments.operands().isEmpty() ? null : arguments.operands().get(0);
+            if (arguments.has(Option.FINISH)) {
+                return finish(arguments, named);
+            }
             BrokerConfig config = arguments.config();
-            try (BackupStore store = BackupCommand.storeOf(config)) {
-                List<String> operands = arguments.operands();
-                Manifest manifest =
-                        store.manifest(BackupCommand.choose(store, operands.isEmpty() ? null : operands.get(0)));
-                BackupCatalog catalog = store.readJson(manifest.catalog(), BackupCatalog.class);
-                return arguments.has(Option.FINISH)
-                        ? finish(arguments, manifest, catalog)
-                        : restore(arguments, config, store, manifest, catalog);
+            try (BackupStore store = BackupCommand.storeOf(config, arguments, console)) {
+                BackupId id = BackupCommand.choose(store, named);
+                BackupLease lease = arguments.has(Option.DRY_RUN) ? null : BackupLease.take(store, id, console::note);
+                try (lease) {
+                    Manifest manifest = store.manifest(id);
+                    BackupCatalog catalog = store.readJson(manifest.catalog(), BackupCatalog.class);
+                    return restore(arguments, config, store, manifest, catalog);
+                }
             }
         } catch (IOException
                 | DirectoryRefusedException
@@ -52,6 +64,10 @@ record RestoreCommand(BackupConsole console) implements Command {
                 | StartRefusedException
                 | ConfigException
                 | IllegalArgumentException e) {
+            if (e instanceof UnreadableObjectException || e.getCause() instanceof UnreadableObjectException) {
+                console.note(
+                        "highwater backup verify names all that is lost, and says whether --skip-corrupt can restore the rest.");
+            }
             return console.failure(e instanceof FileSystemException ? e.toString() : Reason.of(e));
         }
     }
@@ -59,18 +75,23 @@ record RestoreCommand(BackupConsole console) implements Command {
     private int restore(
             Arguments arguments, BrokerConfig config, BackupStore store, Manifest manifest, BackupCatalog catalog)
             throws IOException, DirectoryRefusedException, InterruptedException {
+        SortedSet<String> topics = arguments.items(Option.TOPICS).collect(Collectors.toCollection(TreeSet::new));
+        BackupCheck.Result skipped = findCorruption(
+                arguments,
+                store,
+                manifest,
+                name -> topics.isEmpty() || topics.contains(name) || Topic.isInternal(name));
         RestorePlan.Request request = new RestorePlan.Request(
-                itemsOf(arguments, Option.BROKER_IDS)
-                        .map(Integer::valueOf)
-                        .collect(Collectors.toCollection(TreeSet::new)),
-                itemsOf(arguments, Option.TOPICS).collect(Collectors.toCollection(TreeSet::new)),
+                arguments.items(Option.BROKER_IDS).map(Integer::valueOf).collect(Collectors.toCollection(TreeSet::new)),
+                topics,
                 arguments.has(Option.CLUSTER_ID)
                         ? arguments.value(Option.CLUSTER_ID)
-                        : config.getString("highwater.cluster.id"));
+                        : config.getString("highwater.cluster.id"),
+                skipped.lost());
         RestoredCluster cluster = RestorePlan.of(manifest, catalog, request);
         checkNode(config, cluster, catalog);
         NodeSettings node = Node.settings(config);
-        NodeRestore restore = new NodeRestore(store, manifest, cluster, config, node, console::note);
+        NodeRestore restore = new NodeRestore(store, manifest, cluster, config, node, skipped);
         RestoreReport report = new RestoreReport(console, manifest, catalog, cluster, config);
         report.plan(request, restore, store);
         restore.check(arguments.voters());
@@ -83,10 +104,18 @@ record RestoreCommand(BackupConsole console) implements Command {
         return 0;
     }
 
-    private static Stream<String> itemsOf(Arguments arguments, Option option) {
-        return arguments.values(option).stream()
-                .flatMap(list -> Arrays.stream(list.split(",", -1)))
-                .map(String::strip);
+    /** Reads the backup once before the restore, so that the plan names the losses, and all nodes agree on them. */
+    private BackupCheck.Result findCorruption(
+            Arguments arguments, BackupStore store, Manifest manifest, Predicate<String> topics) throws IOException {
+        if (!arguments.has(Option.SKIP_CORRUPT)) {
+            return BackupCheck.Result.NO_FAULTS;
+        }
+        BackupCheck.Result found = BackupCheck.run(store, manifest.parsedId(), topics, console::onRead);
+        found.faults().forEach(fault -> console.note("Warning: " + fault));
+        if (!found.restorable()) {
+            throw new IOException("the backup " + manifest.id() + " has lost its metadata: choose another one");
+        }
+        return found;
     }
 
     private static void checkNode(BrokerConfig config, RestoredCluster cluster, BackupCatalog catalog)
@@ -104,18 +133,15 @@ record RestoreCommand(BackupConsole console) implements Command {
         }
     }
 
-    private int finish(Arguments arguments, Manifest manifest, BackupCatalog catalog)
+    private int finish(Arguments arguments, @Nullable String named)
             throws WrongUsageException, IOException, InterruptedException {
         ClusterConnection connection = arguments.cluster(BalanceCommandLine.DEFAULT_SERVER);
         ClusterConnection.Cluster cluster = connection.describe(List.of());
         console.note(connection.introduce(cluster));
-        if (cluster.id().equals(manifest.clusterId())) {
-            throw new IOException("this cluster has made the backup " + manifest.id()
-                    + ": name the restored cluster, and the backup that it comes from");
-        }
         connection.checkAddresses(cluster);
         try (Admin admin = connection.admin()) {
-            RestoreFinish.Result result = RestoreFinish.run(admin, manifest.id(), catalog, console);
+            RestoreFinish.Result result =
+                    RestoreFinish.run(admin, named, id -> readSuspended(arguments, id, cluster.id()), console);
             List<String> lines = new ArrayList<>(result.faults());
             lines.add("Topics that have got settings back: "
                     + result.changedTopics().size());
@@ -123,6 +149,19 @@ record RestoreCommand(BackupConsole console) implements Command {
             return result.faults().isEmpty() ? 0 : 1;
         } catch (ExecutionException e) {
             throw connection.failure(e);
+        }
+    }
+
+    private SuspendedSettings readSuspended(Arguments arguments, @Nullable String id, String clusterId)
+            throws IOException {
+        try (BackupStore store = BackupCommand.storeOf(arguments.configOfStore(), arguments, console)) {
+            Manifest manifest = store.manifest(BackupCommand.choose(store, id));
+            if (clusterId.equals(manifest.clusterId())) {
+                throw new IllegalArgumentException("this cluster has made the backup " + manifest.id()
+                        + ": name the restored cluster, and the backup that it comes from");
+            }
+            BackupCatalog catalog = store.readJson(manifest.catalog(), BackupCatalog.class);
+            return SuspendedSettings.of(catalog.fileSettings(), catalog.topics());
         }
     }
 }

@@ -23,6 +23,9 @@ import java.util.Set;
 
 /** What a table cannot say: the form of values and operands, and which options go together. Reads no file. */
 final class UsageRules {
+    /** The list travels to the brokers and back in strings of at most 32,767 bytes. */
+    private static final int MAX_EXCLUDED_CHARS = 8_000;
+
     private UsageRules() {}
 
     static void check(Arguments arguments) throws WrongUsageException {
@@ -129,12 +132,13 @@ final class UsageRules {
         List<String> operands = arguments.operands();
         String action = operands.isEmpty() ? "" : operands.get(0);
         List<Option> allowed = switch (action) {
-            case "" -> List.of(BOOTSTRAP_SERVER, COMMAND_CONFIG, Option.WAIT, Option.JSON);
-            case "list", "verify" -> List.of(CONFIG, SET, Option.JSON);
-            case "expire" -> List.of(CONFIG, SET, Option.KEEP, DRY_RUN, Option.JSON);
+            case "" -> List.of(BOOTSTRAP_SERVER, COMMAND_CONFIG, Option.WAIT, Option.EXCLUDE_TOPICS, Option.JSON);
+            case "list", "verify" -> List.of(CONFIG, SET, Option.WAIT, Option.JSON);
+            case "expire" -> List.of(CONFIG, SET, Option.KEEP, DRY_RUN, Option.WAIT, Option.JSON);
+            case "delete" -> List.of(CONFIG, SET, DRY_RUN, Option.WAIT, Option.JSON);
             default ->
                 throw new WrongUsageException(
-                        "backup takes nothing, list, verify or expire; the brokers' settings name its store");
+                        "backup takes nothing, list, verify, expire or delete; the brokers' settings name its store");
         };
         for (Given given : arguments.options()) {
             if (!allowed.contains(given.option())) {
@@ -148,12 +152,23 @@ final class UsageRules {
             throw new WrongUsageException("backup " + action + " does not take " + operands.get(1));
         }
         checkBackupIds(operands.stream().skip(1).toList());
+        if (action.equals("delete") && operands.size() < 2) {
+            throw new WrongUsageException("backup delete needs the id of a backup");
+        }
+        List<String> excluded = arguments.items(Option.EXCLUDE_TOPICS).toList();
+        if (!excluded.stream().allMatch(name -> name.matches("[\\w.-]+\\*?"))
+                || String.join(",", excluded).length() > MAX_EXCLUDED_CHARS) {
+            throw new WrongUsageException(
+                    "--exclude-topics takes names with commas, each of which may end in *, and at most "
+                            + MAX_EXCLUDED_CHARS + " characters");
+        }
         if (action.equals("expire") && !arguments.has(Option.KEEP)) {
             throw new WrongUsageException("backup expire needs --keep COUNT");
         }
     }
 
     private static void checkRestore(Arguments arguments) throws WrongUsageException {
+        exclude(arguments, Option.FINISH, Option.SKIP_CORRUPT);
         checkBackupIds(arguments.operands());
         exclude(arguments, Option.FINISH, Option.BROKER_IDS, Option.TOPICS, Option.CLUSTER_ID, DRY_RUN);
         if (arguments.has(Option.FINISH) ? arguments.voters() != null : arguments.asksCluster()) {

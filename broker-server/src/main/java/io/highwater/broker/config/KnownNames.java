@@ -1,5 +1,6 @@
 package io.highwater.broker.config;
 
+import io.highwater.controlplane.format.RestoredCluster;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -97,6 +98,7 @@ final class KnownNames {
         String base = baseName(name);
         return SettingTable.BROKER.find(base) != null
                 || (!base.equals(name) && afterMechanism(base))
+                || name.startsWith(RestoredCluster.SUSPENDED_PREFIX)
                 || OF_PLUGINS.contains(name)
                 || PREFIXES_OF_PLUGINS.stream().anyMatch(name::startsWith);
     }

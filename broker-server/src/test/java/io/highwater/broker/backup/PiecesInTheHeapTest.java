@@ -10,12 +10,20 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class PiecesInTheHeapTest {
     private static final int MAX_PIECES = 2_000;
+
+    @Test
+    void onlyTheLatestIndexOfEachUploadIsRead() {
+        assertThat(ReusablePieces.latestOfEachUpload(Stream.of(
+                        "id.a.1.index", "id.a.1.0000009.index", "id.a.2.0000010.index", "id.a.2.0000009.index")))
+                .containsExactly("id.a.2.0000010.index", "id.a.1.index");
+    }
 
     @Test
     void tooManyEndTheBackupWithThatReason() throws IOException {

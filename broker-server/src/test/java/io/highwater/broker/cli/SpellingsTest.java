@@ -137,6 +137,8 @@ class SpellingsTest {
         backup s3://bucket                          | name its store
         backup -c f                          | backup does not take --config
         backup list --bootstrap-server h:1                          | it reads the store
+        backup delete                          | needs the id
+        backup --exclude-topics *a                          | may end in *
         backup list x                          | does not take x
         backup verify latest                          | latest is no id
         backup expire                          | needs --keep

@@ -76,6 +76,7 @@ final class RestoredRecords implements Consumer<ApiMessageAndVersion> {
             case BROKER ->
                 config.resourceName().isEmpty()
                         && !config.name().startsWith(MoveSettings.STORED)
+                        && !config.name().startsWith(RestoredCluster.SUSPENDED_PREFIX)
                         && !config.name().equals(RestoredCluster.UNFINISHED_SETTING);
             default -> true;
         };
@@ -97,6 +98,7 @@ final class RestoredRecords implements Consumer<ApiMessageAndVersion> {
         }
         hasBrokers = true;
         set(ConfigResource.Type.BROKER, "", RestoredCluster.UNFINISHED_SETTING, cluster.backup());
+        cluster.suspended().forEach((name, value) -> set(ConfigResource.Type.BROKER, "", name, value));
     }
 
     private void set(ConfigResource.Type type, String owner, String name, String value) {

@@ -68,7 +68,7 @@ public record BackupCommands(Map<String, String> store) {
         return lastLine(run).getString("error");
     }
 
-    private CommandRun onStore(String... command) {
+    CommandRun onStore(String... command) {
         List<String> words = new ArrayList<>(List.of(command));
         store.forEach((name, value) -> words.addAll(List.of("--set", name + "=" + value)));
         return run(words);

@@ -175,6 +175,11 @@ class BackupIT extends WithBackupStore {
             assertThat(errorOf(tryBackup(cluster.bootstrapServers(), "--wait", "0")))
                     .contains("alone-0 is offline");
 
+            CommandRun without = tryBackup(cluster.bootstrapServers(), "--exclude-topics", "al*,orders,typo");
+            assertThat(without.err()).contains("leaves out nothing for typo:");
+            assertThat(resultOf(without).getInteger("topics")).isZero();
+            assertThat(commands().onStore("backup", "list").out()).contains("\"excludedTopics\":[\"al*\",\"orders\"");
+
             cluster.broker(3).start();
             var unused = cluster.leaderOf("orders", 0).damage("orders", 0, 1);
             CommandRun run = tryBackup(cluster.bootstrapServers());
@@ -218,8 +223,11 @@ class BackupIT extends WithBackupStore {
         try (HighwaterTestCluster cluster = cluster(2)
                 .config(2, "highwater.backup.store", "file:" + root.resolve("local"))
                 .start()) {
-            assertThat(errorOf(tryBackup(cluster.bootstrapServers())))
+            assertThat(errorOf(tryBackup(cluster.bootstrapServers(), "--wait", "0")))
                     .contains("broker 2", "all brokers need the same store");
+            assertThat(tryBackup(cluster.bootstrapServers(), "--wait", "1").err())
+                    .as("a client of NFS may see the store later")
+                    .contains("Trying again: broker 2");
         }
     }
 

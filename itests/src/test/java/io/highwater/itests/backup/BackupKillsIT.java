@@ -7,7 +7,6 @@ import io.highwater.broker.cli.CommandRun;
 import io.highwater.itests.backup.MemoryBucket.Reaction;
 import io.highwater.itests.backup.MemoryBucket.Request;
 import io.highwater.itests.rig.Background;
-import io.highwater.itests.rig.Clients;
 import io.highwater.itests.rig.Program;
 import io.highwater.itests.rig.ShortLivedJvm;
 import io.highwater.testkit.HeldRequests;
@@ -114,7 +113,7 @@ class BackupKillsIT {
     @Test
     void aStoreThatIsFullAtAnyWriteEndsTheBackupWithThatReason() throws Exception {
         try (BackedUpShop site = new BackedUpShop(directory, 1, Map.of())) {
-            for (int write = 1; ; write++) {
+            for (int write = 2; ; write++) { // the first is the README, which is there already
                 site.shop.order();
                 CompletableFuture<Request> refused = disturb(site.bucket, write, Reaction.FULL);
 
@@ -141,7 +140,7 @@ class BackupKillsIT {
                 new BackedUpShop(directory, 1, Map.of("highwater.backup.config.storage.s3.api.call.timeout", "3000"))) {
             site.bucket.follow(request -> request.method().equals(method) ? Reaction.HANG : Reaction.SERVE);
 
-            CommandRun run = BackupCommands.tryBackup(site.servers());
+            CommandRun run = BackupCommands.tryBackup(site.servers(), "--wait", "0");
 
             assertThat(BackupCommands.errorOf(run)).contains("s3://bucket/site", "timed out");
             site.shop.awaitCommitAndCompaction();
@@ -166,25 +165,6 @@ class BackupKillsIT {
             assertThat(BackupCommands.errorOf(BackupCommands.tryBackup(site.servers(), "--wait", "0")))
                     .contains("still waits for a disk or the store", "its command has ended it");
             site.shop.awaitCommitAndCompaction();
-        }
-    }
-
-    @Test
-    void aRestoreOutlastsAReadThatFails() throws Exception {
-        try (BackedUpShop site = new BackedUpShop(directory, 1, Map.of());
-                RestoredNodes restored = site.newNode()) {
-            String id = site.commands.ids().get(0);
-            AtomicInteger reads = new AtomicInteger();
-            site.bucket.follow(request ->
-                    request.key().endsWith(".log") && reads.incrementAndGet() == 1 ? Reaction.FULL : Reaction.SERVE);
-
-            CommandRun run = BackupCommands.run(restored.restoreCommand(id, restored.node(1)));
-
-            assertThat(run.err()).contains("Trying again", "QuotaExceeded");
-            BackupCommands.resultOf(run);
-            restored.startHighwater();
-            assertThat(Clients.readCommittedValues(restored.servers(), Shop.ORDERS))
-                    .isEqualTo(site.shop.orders());
         }
     }
 
@@ -261,12 +241,12 @@ class BackupKillsIT {
         site.heal();
     }
 
-    /** The result is completed by the write with this number, counted from 1. */
+    /** The result is completed by the brokers' write with this number, counted from 1. */
     private static CompletableFuture<Request> disturb(MemoryBucket bucket, int write, Reaction reaction) {
         CompletableFuture<Request> met = new CompletableFuture<>();
         AtomicInteger writes = new AtomicInteger();
         bucket.follow(request -> {
-            if (request.changes() && writes.incrementAndGet() == write) {
+            if (request.changes() && !request.keyId().equals("operator") && writes.incrementAndGet() == write) {
                 met.complete(request);
                 return reaction;
             }

@@ -13,14 +13,17 @@ import java.net.InetSocketAddress;
 import java.net.URLDecoder;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** A stand-in for S3 on loopback, whose objects can be copied and put back, and whose requests a test can disturb. */
 final class MemoryBucket implements AutoCloseable {
@@ -41,7 +44,21 @@ final class MemoryBucket implements AutoCloseable {
         /** Neither does nor answers it. */
         HANG,
         /** Does it, and never answers. */
-        LOSE_ANSWER
+        LOSE_ANSWER,
+        /** Answers with 500. */
+        ERROR,
+        /** Answers with 503. */
+        SLOW_DOWN,
+        /** Closes the connection. */
+        CLOSE,
+        /** Does it, and closes the connection. */
+        CLOSE_AFTERWARDS,
+        /** Does it, and closes the connection after the headers. */
+        NO_BODY,
+        /** The same after half of the body. */
+        HALF_BODY,
+        /** Does it, and falls silent after half of the body. */
+        STALLED_BODY
     }
 
     /** Called before each request is served, from several threads. */
@@ -66,6 +83,8 @@ final class MemoryBucket implements AutoCloseable {
     }
 
     private final NavigableMap<String, byte[]> objects = new TreeMap<>();
+    private final Set<String> archived = new HashSet<>();
+    private boolean isWriteOnce;
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final HttpServer server;
     private volatile Script script = request -> Reaction.SERVE;
@@ -91,6 +110,15 @@ final class MemoryBucket implements AutoCloseable {
 
     void follow(Script next) {
         script = next;
+    }
+
+    /** As a lifecycle rule that moves objects to Glacier. */
+    synchronized void archive(Predicate<String> keys) {
+        objects.keySet().stream().filter(keys).forEach(archived::add);
+    }
+
+    synchronized void refuseOverwrites() {
+        isWriteOnce = true;
     }
 
     void heal() {
@@ -124,16 +152,32 @@ final class MemoryBucket implements AutoCloseable {
                 exchange.getRequestMethod(),
                 path.substring(Math.min(path.length(), PATH.length())));
         byte[] body = exchange.getRequestBody().readAllBytes();
-        switch (script.on(request)) {
+        Reaction reaction = script.on(request);
+        switch (reaction) {
             case SERVE -> send(exchange, serve(request, body, exchange));
             case FULL -> send(exchange, Response.error(403, "QuotaExceeded"));
             case LOSE_ANSWER -> serve(request, body, exchange);
             case HANG -> {}
+            case ERROR -> send(exchange, Response.error(500, "InternalError"));
+            case SLOW_DOWN -> send(exchange, Response.error(503, "SlowDown"));
+            case CLOSE -> throw new IOException("the server closes the connection");
+            case CLOSE_AFTERWARDS -> {
+                serve(request, body, exchange);
+                throw new IOException("the server closes the connection");
+            }
+            case NO_BODY, HALF_BODY -> {
+                sendPart(exchange, serve(request, body, exchange), reaction == Reaction.NO_BODY ? 0 : 0.5);
+                throw new IOException("the server closes the connection");
+            }
+            case STALLED_BODY -> sendPart(exchange, serve(request, body, exchange), 0.5);
         }
     }
 
     private synchronized Response serve(Request request, byte[] body, HttpExchange exchange) {
         if (request.method().equals("PUT")) {
+            if (isWriteOnce && objects.containsKey(request.key())) {
+                return Response.error(403, "RetentionPolicyNotMet");
+            }
             boolean hasChunks = header(exchange, "x-amz-content-sha256").startsWith("STREAMING");
             objects.put(request.key(), hasChunks ? withoutChunkHeads(body) : body);
             observer.accept(objects());
@@ -150,6 +194,9 @@ final class MemoryBucket implements AutoCloseable {
         byte[] object = objects.get(key);
         if (object == null) {
             return Response.error(404, "NoSuchKey");
+        }
+        if (archived.contains(key)) {
+            return Response.error(403, "InvalidObjectState");
         }
         String[] range = header(exchange, "Range").split("[=-]", -1);
         int from = Integer.parseInt(range[1]);
@@ -173,7 +220,12 @@ final class MemoryBucket implements AutoCloseable {
         StringBuilder page = new StringBuilder("<ListBucketResult>");
         keys.stream()
                 .limit(KEYS_PER_PAGE)
-                .forEach(key -> page.append("<Contents><Key>%s</Key></Contents>".formatted(key)));
+                .forEach(key ->
+                        page.append("<Contents><Key>%s</Key><Size>%d</Size><StorageClass>%s</StorageClass></Contents>"
+                                .formatted(
+                                        key,
+                                        Objects.requireNonNull(objects.get(key)).length,
+                                        archived.contains(key) ? "GLACIER" : "STANDARD")));
         if (keys.size() > KEYS_PER_PAGE) {
             page.append("<IsTruncated>true</IsTruncated><NextContinuationToken>%s</NextContinuationToken>"
                     .formatted(keys.get(KEYS_PER_PAGE - 1)));
@@ -196,6 +248,15 @@ final class MemoryBucket implements AutoCloseable {
 
     private static String header(HttpExchange exchange, String name) {
         return Objects.requireNonNullElse(exchange.getRequestHeaders().getFirst(name), "");
+    }
+
+    /** Of a response without a body, nothing is sent. */
+    private static void sendPart(HttpExchange exchange, Response response, double part) throws IOException {
+        if (response.body().length > 0) {
+            exchange.sendResponseHeaders(response.status(), response.body().length);
+            exchange.getResponseBody().write(response.body(), 0, (int) (part * response.body().length));
+            exchange.getResponseBody().flush();
+        }
     }
 
     private static void send(HttpExchange exchange, Response response) throws IOException {

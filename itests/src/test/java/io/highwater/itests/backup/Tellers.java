@@ -38,6 +38,7 @@ final class Tellers implements AutoCloseable {
     private static final AtomicLong TRANSFERS = new AtomicLong();
 
     private final String servers;
+    private final Duration pause;
     private final Queue<Row> committed = new ConcurrentLinkedQueue<>();
     private final Set<String> aborted = ConcurrentHashMap.newKeySet();
     private final AtomicIntegerArray commits = new AtomicIntegerArray(COUNT);
@@ -45,6 +46,12 @@ final class Tellers implements AutoCloseable {
     private volatile boolean isStopped;
 
     Tellers(String servers) {
+        this(servers, PAUSE);
+    }
+
+    /** @param pause of each teller after each transfer */
+    Tellers(String servers, Duration pause) {
+        this.pause = pause;
         this.servers = servers;
         for (int number = 0; number < COUNT; number++) {
             int teller = number;
@@ -94,7 +101,7 @@ final class Tellers implements AutoCloseable {
                 producer.initTransactions();
                 while (!isStopped) {
                     transfer(teller, producer, random);
-                    LockSupport.parkNanos(PAUSE.toNanos());
+                    LockSupport.parkNanos(pause.toNanos());
                 }
             } catch (KafkaException | ExecutionException | InterruptedException e) {
                 // The last transfer may count or not.

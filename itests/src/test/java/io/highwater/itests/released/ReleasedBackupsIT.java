@@ -3,6 +3,7 @@ package io.highwater.itests.released;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.broker.cli.CommandRun;
+import io.highwater.controlplane.format.RestoredCluster;
 import io.highwater.itests.backup.BackupCommands;
 import io.highwater.itests.rig.Clients;
 import io.highwater.itests.rig.NodeProcess;
@@ -70,6 +71,7 @@ class ReleasedBackupsIT {
             String address = cluster.startFirst(Map.of()).address();
 
             assertThat(StoredContent.of(address, true))
+                    .filteredOn(line -> !line.contains(RestoredCluster.SUSPENDED_PREFIX))
                     .containsExactlyInAnyOrderElementsOf(Files.readAllLines(release.file(StoredBackups.CONTENT)));
             assertThat(Clients.readCommittedValues(address, "transfers")).containsExactly("committed-1", "committed-2");
             assertThat(succeeded(CommandRun.of(

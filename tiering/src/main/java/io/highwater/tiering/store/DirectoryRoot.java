@@ -5,6 +5,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -21,12 +23,20 @@ final class DirectoryRoot {
     /** A topic's name and id. Other entries can be in a mount point without its mount. */
     private static final Pattern TOPIC_FOLDER = Pattern.compile(".+-[\\w-]{22}");
 
+    private static final Pattern BACKUP_FOLDER = Pattern.compile("data-[0-9a-f]{8}");
+
     private final Path path;
     private final @Nullable Path usageFile;
     private final boolean recordsUsage;
+    private final boolean isForBackups;
     private volatile boolean seen;
 
     DirectoryRoot(Path path, @Nullable Path usageFile, boolean recordsUsage) {
+        this(path, usageFile, recordsUsage, false);
+    }
+
+    DirectoryRoot(Path path, @Nullable Path usageFile, boolean recordsUsage, boolean isForBackups) {
+        this.isForBackups = isForBackups;
         this.recordsUsage = recordsUsage;
         this.path = path;
         this.usageFile = usageFile;
@@ -38,6 +48,16 @@ final class DirectoryRoot {
 
     Path uploads() {
         return path.resolve(UPLOADS);
+    }
+
+    /** Of a new file. A backup has all credentials, so only its owner and group may read it. */
+    FileAttribute<?>[] fileAttributes() {
+        return isForBackups
+                        && path.getFileSystem().supportedFileAttributeViews().contains("posix")
+                ? new FileAttribute<?>[] {
+                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-rw----"))
+                }
+                : new FileAttribute<?>[0];
     }
 
     /** Whether this broker has no sign of its own that the store was used. */
@@ -59,18 +79,26 @@ final class DirectoryRoot {
         if (isNew() && !history.hasCopied()) {
             create();
         }
+        checkForChange();
+    }
+
+    /** As {@link #check}, and gives a copy its folder for uploads. */
+    void checkForChange() throws IOException {
+        if (isCopyOfBackups()) {
+            create();
+        }
         check();
     }
 
     /** Fails unless the store is there. A directory that another plug-in has filled is adopted. */
     void check() throws IOException {
-        if (!Files.isDirectory(uploads())) {
+        if (!Files.isDirectory(uploads()) && !isCopyOfBackups()) {
             if (wasUsed()) {
                 throw new IOException("the store " + path
                         + " has vanished, is not mounted, cannot be read, or is not the one used before: " + uploads()
                         + " is missing. If the store was replaced on purpose, create that directory");
             }
-            if (!hasTopics()) {
+            if (!has(TOPIC_FOLDER)) {
                 throw new IOException("the store " + path
                         + " is missing or has no objects: it may not be mounted, or is mistyped. If it is new on purpose, create "
                         + uploads());
@@ -90,13 +118,18 @@ final class DirectoryRoot {
         }
     }
 
-    private boolean hasTopics() throws IOException {
+    /** A copy often lacks the hidden, empty folder, and may be on a read-only disk. */
+    private boolean isCopyOfBackups() throws IOException {
+        return isForBackups && !Files.isDirectory(uploads()) && has(BACKUP_FOLDER);
+    }
+
+    private boolean has(Pattern name) throws IOException {
         if (!Files.isDirectory(path)) {
             return false;
         }
         try (Stream<Path> entries = Files.list(path)) {
-            return entries.anyMatch(entry ->
-                    TOPIC_FOLDER.matcher(entry.getFileName().toString()).matches());
+            return entries.anyMatch(
+                    entry -> name.matcher(entry.getFileName().toString()).matches());
         }
     }
 

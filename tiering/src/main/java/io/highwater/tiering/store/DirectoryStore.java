@@ -6,6 +6,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
@@ -18,10 +19,14 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Objects as files, in a directory that all brokers share. An object is written to {@code .uploads/NAME.RANDOM},
@@ -35,6 +40,10 @@ final class DirectoryStore implements ObjectStore {
 
     /** The JDK copies each write into direct memory, which its thread keeps. */
     private static final int MAX_WRITE_BYTES = 256 << 10;
+
+    /** What a network file system says while its server is away. Java has no error numbers. */
+    private static final Pattern TRANSIENT = Pattern.compile(
+            "Input/output error|Stale .*file handle|timed out|temporarily unavailable|Host is down|not connected");
 
     private final DirectoryRoot root;
     private final ClusterHistory history;
@@ -119,7 +128,7 @@ final class DirectoryStore implements ObjectStore {
     public void delete(String key) throws IOException {
         Path file = fileOf(key);
         try {
-            root.check();
+            root.checkForChange();
             deleteUploadsOf(key);
             Files.deleteIfExists(file);
             removeEmptyFolders(parentOf(file));
@@ -136,12 +145,34 @@ final class DirectoryStore implements ObjectStore {
             root.check();
             try (Stream<Path> files = Files.list(fileOf(folder))) {
                 files.forEach(file -> onKey.accept(folder + "/" + file.getFileName()));
+            } catch (UncheckedIOException e) {
+                throw requireNonNull(e.getCause());
             } catch (NoSuchFileException e) {
                 root.check();
             }
         } catch (IOException e) {
             throw failure("list", folder, e);
         }
+    }
+
+    @Override
+    public @Nullable String listPage(String folder, @Nullable String page, ObjLongConsumer<String> onObject)
+            throws IOException {
+        list(folder, key -> {
+            try {
+                onObject.accept(key, Files.size(fileOf(key)));
+            } catch (NoSuchFileException e) {
+                // It has just been deleted.
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
+        return null;
+    }
+
+    @Override
+    public boolean isTransient(IOException failure) {
+        return TRANSIENT.matcher(String.valueOf(failure.getCause())).find();
     }
 
     @Override
@@ -184,8 +215,8 @@ final class DirectoryStore implements ObjectStore {
         Path upload = root.uploads().resolve(file.getFileName() + "." + UUID.randomUUID());
         try {
             root.createOrCheck(history);
-            try (FileChannel channel =
-                    FileChannel.open(upload, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+            try (FileChannel channel = FileChannel.open(
+                    upload, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), root.fileAttributes())) {
                 content.writeTo(channel);
                 channel.force(true);
             }

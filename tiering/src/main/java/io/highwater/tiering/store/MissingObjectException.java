@@ -1,9 +1,7 @@
 package io.highwater.tiering.store;
 
-import java.io.IOException;
-
 /** The store works, and does not have the object. */
-public final class MissingObjectException extends IOException {
+public final class MissingObjectException extends UnreadableObjectException {
     private static final long serialVersionUID = 1L;
 
     MissingObjectException(String location) {

@@ -9,7 +9,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Objects by key; the parts of a key are separated by slashes. For any number of threads. The message of every
@@ -52,6 +54,24 @@ public interface ObjectStore extends Closeable {
 
     /** The same for a folder of any size. */
     void list(String folder, Consumer<String> onKey) throws IOException;
+
+    /**
+     * Lists as much of a folder as one request gives.
+     *
+     * @param page null for the first
+     * @param onObject gets each key, and how many bytes can be read: 0 if it is archived, the largest long if unknown
+     * @return the next page; null after the last
+     */
+    default @Nullable String listPage(String folder, @Nullable String page, ObjLongConsumer<String> onObject)
+            throws IOException {
+        list(folder, key -> onObject.accept(key, Long.MAX_VALUE));
+        return null;
+    }
+
+    /** Whether a call that has failed like this may succeed later, without anybody's help. */
+    default boolean isTransient(IOException failure) {
+        return false;
+    }
 
     /** Removes only what is left of an object's unfinished uploads. */
     default void deleteUploadsOf(String key) throws IOException {}

@@ -3,7 +3,6 @@ package io.highwater.tiering.store;
 import io.highwater.tiering.store.StoreAddress.Bucket;
 import io.highwater.tiering.store.StoreAddress.Directory;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -39,20 +38,17 @@ public final class ObjectStores {
     }
 
     /**
-     * A store for another use than tiering, which is not touched yet.
+     * A store for backups, which is not touched yet.
      *
      * @param options those of a bucket, by their names behind {@code rsm.config.}
      * @param usageFile on a broker's own disk, by which it notices a directory that is not mounted; or null
      * @throws ConfigException if the address or an option is wrong
      */
     public static ObjectStore open(String address, Map<String, String> options, @Nullable Path usageFile) {
-        Map<String, String> settings = new HashMap<>(options);
-        settings.keySet().retainAll(S3Options.NAMES);
-        settings.put(ADDRESS, address);
-        if (usageFile != null) {
-            settings.put(USAGE_FILE, usageFile.toString());
-        }
-        return open(settings);
+        StoreAddress parsed = StoreAddress.parse(address.strip());
+        return parsed instanceof Directory directory
+                ? new DirectoryStore(new DirectoryRoot(directory.root(), usageFile, true, true))
+                : openBucket((Bucket) parsed, options);
     }
 
     /** Whether two addresses name one place. Throws a {@link ConfigException} if one is wrong. */

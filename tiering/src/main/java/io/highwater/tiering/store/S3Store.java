@@ -11,9 +11,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
@@ -48,6 +50,9 @@ import software.amazon.awssdk.utils.Md5Utils;
 final class S3Store implements ObjectStore {
     private static final int RANGE_NOT_SATISFIABLE = 416;
     private static final String MAX_IDLE_CONNECTIONS = "http.maxConnections";
+
+    /** The storage classes whose objects cannot be read until somebody retrieves them. */
+    private static final Set<String> ARCHIVES = Set.of("GLACIER", "DEEP_ARCHIVE");
 
     /** The kinds of call, with the rights that they need in Amazon's policies. */
     private enum Action {
@@ -92,6 +97,7 @@ final class S3Store implements ObjectStore {
                         .build());
         builder = S3Client.builder()
                 .httpClient(http)
+                .overrideConfiguration(all -> all.addExecutionInterceptor(new S3Failures.WholeListings()))
                 // With "Expect: 100-continue", the JDK drops the body of a refusal, and so its cause.
                 .serviceConfiguration(s3 -> s3.expectContinueEnabled(false))
                 // A range has no checksum in S3. Batches have their own.
@@ -166,19 +172,33 @@ final class S3Store implements ObjectStore {
 
     @Override
     public void list(String folder, Consumer<String> onKey) throws IOException {
-        String token = null;
+        String page = null;
         do {
-            ListObjectsV2Request request = ListObjectsV2Request.builder()
-                    .bucket(bucket.name())
-                    .prefix(bucket.prefix() + folder + "/")
-                    .continuationToken(token)
-                    .build();
-            ListObjectsV2Response page = call(Action.LIST, folder, () -> client().listObjectsV2(request));
-            page.contents()
-                    .forEach(object ->
-                            onKey.accept(object.key().substring(bucket.prefix().length())));
-            token = Boolean.TRUE.equals(page.isTruncated()) ? page.nextContinuationToken() : null;
-        } while (token != null);
+            page = listPage(folder, page, (key, bytes) -> onKey.accept(key));
+        } while (page != null);
+    }
+
+    @Override
+    public @Nullable String listPage(String folder, @Nullable String page, ObjLongConsumer<String> onObject)
+            throws IOException {
+        ListObjectsV2Request request = ListObjectsV2Request.builder()
+                .bucket(bucket.name())
+                .prefix(bucket.prefix() + folder + "/")
+                .continuationToken(page)
+                .build();
+        ListObjectsV2Response listed = call(Action.LIST, folder, () -> client().listObjectsV2(request));
+        for (var object : listed.contents()) {
+            boolean isArchived = ARCHIVES.contains(String.valueOf(object.storageClassAsString()));
+            onObject.accept(
+                    object.key().substring(bucket.prefix().length()),
+                    isArchived ? 0 : Objects.requireNonNullElse(object.size(), Long.MAX_VALUE));
+        }
+        return Boolean.TRUE.equals(listed.isTruncated()) ? listed.nextContinuationToken() : null;
+    }
+
+    @Override
+    public boolean isTransient(IOException failure) {
+        return S3Failures.isTransient(failure);
     }
 
     @Override
@@ -284,6 +304,11 @@ final class S3Store implements ObjectStore {
                 AwsErrorDetails details = refusal.awsErrorDetails();
                 if ("NoSuchKey".equals(details.errorCode())) {
                     throw new MissingObjectException(locationOf(key));
+                }
+                if ("InvalidObjectState".equals(details.errorCode())) {
+                    throw new UnreadableObjectException(
+                            locationOf(key)
+                                    + " is archived, as in Glacier, and cannot be read until it is retrieved (InvalidObjectState)");
                 }
                 String said =
                         details.errorCode() == null ? "" : " " + details.errorCode() + ": " + details.errorMessage();

@@ -17,6 +17,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
@@ -33,8 +34,45 @@ public final class StoreProbe {
 
     /** Returns what is wrong, as one sentence. */
     public static Optional<String> run(Map<String, String> brokerSettings, int nodeId, Duration limit) {
+        return run("the tiered store", limit, () -> probe(brokerSettings, nodeId));
+    }
+
+    /**
+     * The same for a store of backups, see {@link ObjectStores#open(String, Map, Path)}.
+     *
+     * @param onUndeleted gets the reason if a bucket refuses the deletion, which only an expiry needs
+     */
+    public static Optional<String> runForBackups(
+            String address, Map<String, String> options, Path usageFile, Duration limit, Consumer<String> onUndeleted) {
+        return run("the backup store", limit, () -> {
+            if (StoreAddress.parse(address.strip()) instanceof Directory directory) {
+                probeDirectory(new DirectoryRoot(directory.root(), usageFile, false, true), List.of());
+                return;
+            }
+            try (ObjectStore store = ObjectStores.open(address, options, null)) {
+                var unused = store.list("backups");
+                String key = newKey();
+                store.put(key, CONTENT);
+                try {
+                    readRange(store, key);
+                } finally {
+                    try {
+                        store.delete(key);
+                    } catch (IOException e) {
+                        onUndeleted.accept(String.valueOf(e.getMessage()));
+                    }
+                }
+            }
+        });
+    }
+
+    private interface Calls {
+        void make() throws IOException;
+    }
+
+    private static Optional<String> run(String store, Duration limit, Calls calls) {
         FutureTask<Boolean> probe = new FutureTask<>(() -> {
-            probe(brokerSettings, nodeId);
+            calls.make();
             return true;
         });
         // A dead network mount, or a plug-in, may never return.
@@ -45,12 +83,12 @@ public final class StoreProbe {
             probe.get(limit.toMillis(), TimeUnit.MILLISECONDS);
             return Optional.empty();
         } catch (ExecutionException e) {
-            return Optional.of(describe(e.getCause() == null ? e : e.getCause()));
+            return Optional.of(describe(store, e.getCause() == null ? e : e.getCause()));
         } catch (TimeoutException e) {
-            return Optional.of("the tiered store does not answer within " + limit.toMillis() + " ms");
+            return Optional.of(store + " does not answer within " + limit.toMillis() + " ms");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return Optional.of("the check of the tiered store was interrupted");
+            return Optional.of("the check of " + store + " was interrupted");
         } finally {
             probe.cancel(true);
         }
@@ -108,13 +146,17 @@ public final class StoreProbe {
         Closeable deletion = () -> store.delete(key);
         try (deletion) {
             store.put(key, CONTENT);
-            try (InputStream range = store.get(key, 3, 20)) {
-                if (!Arrays.equals(range.readAllBytes(), Arrays.copyOfRange(CONTENT, 3, 23))) {
-                    throw new IOException(store.locationOf(key) + " has other bytes than were written");
-                }
-            }
+            readRange(store, key);
         }
         readMissing(store, newKey()); // a cache may still have the deleted one
+    }
+
+    private static void readRange(ObjectStore store, String key) throws IOException {
+        try (InputStream range = store.get(key, 3, 20)) {
+            if (!Arrays.equals(range.readAllBytes(), Arrays.copyOfRange(CONTENT, 3, 23))) {
+                throw new IOException(store.locationOf(key) + " has other bytes than were written");
+            }
+        }
     }
 
     /** With the suffix of a segment, the object gets the storage class of segments. */
@@ -133,11 +175,10 @@ public final class StoreProbe {
         throw new IOException(store.locationOf(key) + " can be read, although it was never written");
     }
 
-    private static String describe(Throwable failure) {
+    private static String describe(String store, Throwable failure) {
         if (failure instanceof ConfigException) {
             return String.valueOf(failure.getMessage());
         }
-        return "the tiered store does not work: "
-                + (failure.getClass() == IOException.class ? failure.getMessage() : failure);
+        return store + " does not work: " + (failure.getClass() == IOException.class ? failure.getMessage() : failure);
     }
 }

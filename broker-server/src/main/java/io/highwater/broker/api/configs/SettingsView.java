@@ -7,6 +7,7 @@ import io.highwater.broker.config.LiveConfig;
 import io.highwater.broker.config.Setting;
 import io.highwater.broker.config.SettingTable;
 import io.highwater.controlplane.TopicDefinition;
+import io.highwater.controlplane.format.RestoredCluster;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -98,7 +99,8 @@ final class SettingsView {
         state.shown(false).forEach((name, value) -> {
             if (entries.wants(name)) {
                 Setting setting = BrokerSources.setting(name);
-                boolean sensitive = setting == null || setting.sensitive();
+                boolean sensitive =
+                        setting == null ? !name.startsWith(RestoredCluster.SUSPENDED_PREFIX) : setting.sensitive();
                 entries.add(
                         name,
                         typeOf(setting),

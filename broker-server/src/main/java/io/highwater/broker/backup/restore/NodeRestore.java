@@ -1,9 +1,10 @@
 package io.highwater.broker.backup.restore;
 
-import io.highwater.broker.backup.store.AlteredObjectException;
+import io.highwater.broker.backup.store.BackupCheck;
 import io.highwater.broker.backup.store.BackupStore;
 import io.highwater.broker.backup.store.Extent;
 import io.highwater.broker.backup.store.LogIndex;
+import io.highwater.broker.backup.store.LostRange;
 import io.highwater.broker.backup.store.Manifest;
 import io.highwater.broker.backup.store.ObjectNames;
 import io.highwater.broker.config.BrokerConfig;
@@ -21,7 +22,7 @@ import io.highwater.storage.dir.FileTree;
 import io.highwater.storage.dir.LogDirectory;
 import io.highwater.storage.log.LogSettings;
 import io.highwater.storage.segment.OpenSegments;
-import io.highwater.tiering.store.MissingObjectException;
+import io.highwater.tiering.store.UnreadableObjectException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -41,9 +42,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
@@ -59,11 +59,8 @@ public final class NodeRestore {
     /** Each thread needs a buffer for the largest piece. */
     private static final int MAX_BUFFER_BYTES = 8 * BackupStore.OBJECT_BYTES;
 
-    /** Before each new attempt to read a piece. A restore that fails has to begin anew. */
-    private static final List<Integer> PAUSES_SECONDS = List.of(1, 4, 16);
-
     private final BackupStore store;
-    private final Consumer<String> warnings;
+    private final Map<TopicPartition, List<LostRange>> lost;
     private final Manifest manifest;
     private final RestoredCluster cluster;
     private final BrokerConfig config;
@@ -79,7 +76,7 @@ public final class NodeRestore {
     /**
      * Reads the indexes, and changes nothing.
      *
-     * @param warnings called by several threads
+     * @param skipped what is known to be lost; any other corruption fails the restore
      */
     public NodeRestore(
             BackupStore store,
@@ -87,16 +84,17 @@ public final class NodeRestore {
             RestoredCluster cluster,
             BrokerConfig config,
             NodeSettings node,
-            Consumer<String> warnings)
+            BackupCheck.Result skipped)
             throws IOException {
         this.store = store;
-        this.warnings = warnings;
+        this.lost = skipped.lost().stream()
+                .collect(Collectors.groupingBy(range -> new TopicPartition(range.topic(), range.partition())));
         this.manifest = manifest;
         this.cluster = cluster;
         this.config = config;
         this.node = node;
         if (node.isBroker()) {
-            findReplicas();
+            findReplicas(skipped);
         }
     }
 
@@ -120,9 +118,12 @@ public final class NodeRestore {
         ObjectNames present = store.objects(manifest.parsedId().tag(), id -> true);
         for (Replica replica : replicas) {
             for (LogIndex.Piece piece : replica.stored.pieces()) {
-                if (!present.contains(piece.bytes().object())) {
-                    throw new IOException(store.locationOf(piece.bytes().object())
-                            + " does not exist; it has records of " + replica.name);
+                try {
+                    if (!isLost(replica, piece)) {
+                        store.checkReadable(piece.bytes(), present);
+                    }
+                } catch (UnreadableObjectException e) {
+                    throw new IOException(e.getMessage() + "; it has records of " + replica.name, e);
                 }
             }
         }
@@ -203,12 +204,15 @@ public final class NodeRestore {
                 + "; restore on more brokers, or fewer topics");
     }
 
-    /** A partition that no index has begins empty: it is for transactions, or was created during the cut. */
-    private void findReplicas() throws IOException {
+    /** A partition that no index has begins empty: it is for transactions, was created during the cut, or is lost. */
+    private void findReplicas(BackupCheck.Result skipped) throws IOException {
         Map<String, RestoredCluster.Topic> topics = new HashMap<>();
         cluster.topics().forEach(topic -> topics.put(topic.id().toString(), topic));
         Map<Map<String, String>, LogSettings> parsed = new HashMap<>();
         for (Extent index : manifest.indexes()) {
+            if (skipped.lostIndexes().contains(index.object())) {
+                continue;
+            }
             store.readIndex(index, log -> {
                 RestoredCluster.Topic topic = topics.get(log.topicId());
                 RestoredCluster.Partition partition =
@@ -295,7 +299,14 @@ public final class NodeRestore {
                 if (failure.get() != null) {
                     throw new IOException("another log has failed");
                 }
-                log.append(read(piece.bytes(), buffers));
+                List<LostRange> itsLost = lost.get(replica.name);
+                if (itsLost == null) {
+                    log.append(store.read(piece.bytes(), buffers.get()));
+                } else if (isLost(replica, piece)) {
+                    log.skipTo(piece.to());
+                } else {
+                    log.append(store.read(piece.bytes(), buffers.get()), itsLost);
+                }
                 writtenBytes.addAndGet(piece.bytes().size());
             }
             return log.finish(replica.leaderEpoch - 1, manifest.timeMs());
@@ -304,19 +315,8 @@ public final class NodeRestore {
         }
     }
 
-    private ByteBuffer read(Extent piece, ThreadLocal<ByteBuffer> buffers) throws IOException {
-        for (int seconds : PAUSES_SECONDS) {
-            try {
-                return store.read(piece, buffers.get());
-            } catch (AlteredObjectException | MissingObjectException e) {
-                throw e;
-            } catch (IOException e) {
-                warnings.accept("Trying again: " + e.getMessage());
-                buffers.remove(); // a read that hangs may still fill it
-                LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(seconds));
-            }
-        }
-        return store.read(piece, buffers.get());
+    private boolean isLost(Replica replica, LogIndex.Piece piece) {
+        return lost.getOrDefault(replica.name, List.of()).stream().anyMatch(range -> range.covers(piece));
     }
 
     private static void checkpoint(LogDirectory directory, List<Replica> its, Map<TopicPartition, Long> allEnds)

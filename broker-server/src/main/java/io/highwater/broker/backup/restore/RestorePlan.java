@@ -2,6 +2,7 @@ package io.highwater.broker.backup.restore;
 
 import io.highwater.broker.backup.store.BackupCatalog;
 import io.highwater.broker.backup.store.BackupCatalog.Topic;
+import io.highwater.broker.backup.store.LostRange;
 import io.highwater.broker.backup.store.Manifest;
 import io.highwater.controlplane.format.RestoredCluster;
 import io.highwater.coordination.history.Phrases;
@@ -16,6 +17,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.TopicConfig;
 import org.jspecify.annotations.Nullable;
@@ -45,11 +47,13 @@ public final class RestorePlan {
      * @param brokers empty for those of the backup
      * @param topics empty for all
      * @param clusterId null for one that follows from the rest. Nodes that were restored differently then refuse each other
+     * @param lost what is skipped. Replicas that have skipped different offsets must not meet
      */
     public record Request(
             SortedSet<Integer> brokers,
             SortedSet<String> topics,
-            @Nullable String clusterId) {}
+            @Nullable String clusterId,
+            List<LostRange> lost) {}
 
     /** Throws an {@link IllegalArgumentException} with the reason if the backup does not allow it. */
     public static RestoredCluster of(Manifest manifest, BackupCatalog catalog, Request request) {
@@ -75,12 +79,17 @@ public final class RestorePlan {
                 .flatMap(topic -> topic.partitions().stream())
                 .forEach(partition -> partition.replicas().forEach(plan::count));
         String clusterId = request.clusterId();
+        String lost = request.lost().stream()
+                .map(range -> List.of(range.topic(), range.partition(), range.from(), range.to())
+                        .toString())
+                .collect(Collectors.joining());
         return new RestoredCluster(
-                clusterId == null ? idOf(manifest.id() + plan.brokers + request.topics()) : clusterId,
+                clusterId == null ? idOf(manifest.id() + plan.brokers + request.topics() + lost) : clusterId,
                 manifest.id(),
                 catalog.metadataOffset(),
                 plan.brokers,
-                topics.stream().map(plan::restored).toList());
+                topics.stream().map(plan::restored).toList(),
+                SuspendedSettings.of(catalog.fileSettings(), topics).asSettings());
     }
 
     /** The settings of a topic that are {@link #UNLIMITED} until the restore is finished, or its old records would expire. */

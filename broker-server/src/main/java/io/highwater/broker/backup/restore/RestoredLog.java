@@ -1,6 +1,7 @@
 package io.highwater.broker.backup.restore;
 
 import io.highwater.broker.backup.store.LogIndex;
+import io.highwater.broker.backup.store.LostRange;
 import io.highwater.broker.time.Clock;
 import io.highwater.storage.log.AppendResult;
 import io.highwater.storage.log.BackgroundTasks;
@@ -24,6 +25,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.EndTransactionMarker;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.RecordBatch;
 
 /**
  * Writes one replica from its pieces, as a follower would, and aborts the transactions that were open at the cut. Each
@@ -70,6 +72,31 @@ final class RestoredLog implements BackgroundTasks {
         append(MemoryRecords.readableRecords(batches.slice(start, batches.limit() - start)));
     }
 
+    /** The same for a log with losses. Empty batches replace those whose transaction is in doubt. */
+    void append(ByteBuffer batches, List<LostRange> lost) throws IOException {
+        int start = 0;
+        int position = 0;
+        for (RecordBatch batch :
+                MemoryRecords.readableRecords(batches.duplicate()).batches()) {
+            if (lost.stream().anyMatch(range -> range.leavesInDoubt(batch))) {
+                append(batches.slice(start, position - start));
+                skipTo(batch.nextOffset());
+                start = position + batch.sizeInBytes();
+            }
+            position += batch.sizeInBytes();
+        }
+        append(batches.slice(start, position - start));
+    }
+
+    /** Fills the log with empty batches up to this offset, so that those before it are not used again. */
+    void skipTo(long offset) throws IOException {
+        while (log.logEndOffset() < offset) {
+            long end = Math.min(offset, log.logEndOffset() + Integer.MAX_VALUE);
+            append(MemoryRecords.readableRecords(
+                    LossBatches.empty(log.logEndOffset(), end, Math.max(0, log.latestEpoch()))));
+        }
+    }
+
     /**
      * Flushes and closes the log.
      *
@@ -77,9 +104,7 @@ final class RestoredLog implements BackgroundTasks {
      * @return its end offset
      */
     long finish(int leaderEpoch, long timeMs) throws IOException {
-        while (log.logEndOffset() < stored.endOffset()) {
-            append(emptyBatch());
-        }
+        skipTo(stored.endOffset()); // a compaction may have removed the last records
         List<ActiveProducer> open = new ArrayList<>(log.producers().inTransactions());
         open.sort(Comparator.comparingLong(ActiveProducer::producerId));
         for (ActiveProducer producer : open) {
@@ -114,13 +139,6 @@ final class RestoredLog implements BackgroundTasks {
         for (Task task = tasks.poll(); task != null; task = tasks.poll()) {
             task.run();
         }
-    }
-
-    /** A compaction has removed the last records. Their offsets must not be used again. */
-    private MemoryRecords emptyBatch() {
-        long end = Math.min(stored.endOffset(), log.logEndOffset() + Integer.MAX_VALUE);
-        return MemoryRecords.readableRecords(
-                LossBatches.empty(log.logEndOffset(), end, Math.max(0, log.latestEpoch())));
     }
 
     @Override

@@ -4,9 +4,13 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Deletes a history's old backups, and then the older objects that the others do not need. It can be repeated, and can
@@ -18,8 +22,8 @@ public final class BackupExpiry {
 
     private BackupExpiry() {}
 
-    /** What was deleted, or would be. */
-    public record Result(List<String> expired, int deletedObjects) {}
+    /** What was deleted, or would be. A warning names a backup that stays because it is in use. */
+    public record Result(List<String> expired, int deletedObjects, List<String> warnings) {}
 
     /** Gets a line before each deletion. */
     @FunctionalInterface
@@ -32,19 +36,80 @@ public final class BackupExpiry {
     public static Result run(BackupStore store, BackupHistory history, int keep, boolean isDryRun, Progress progress)
             throws IOException {
         List<BackupId> all = history.backups();
-        String tag = history.newest().tag();
-        BackupId foreign = history.before();
-        List<BackupId> expired = all.subList(0, Math.max(0, all.size() - Math.max(1, keep)));
+        Map<BackupId, String> leases = BackupLease.held(store);
+        int surplus = Math.max(0, all.size() - Math.max(1, keep));
+        List<BackupId> expired = all.stream()
+                .limit(surplus)
+                .takeWhile(id -> !leases.containsKey(id))
+                .toList();
         BackupId firstKept = all.get(expired.size());
-        Predicate<BackupId> isOlder = id ->
-                id.tag().equals(tag) && id.compareTo(firstKept) < 0 && (foreign == null || id.compareTo(foreign) > 0);
+        Predicate<BackupId> isOlder =
+                id -> id.compareTo(firstKept) < 0 && follows(id, firstKept.tag(), history.before());
+        ObjectNames unused = unused(store, firstKept.tag(), isOlder, List.of(firstKept, history.newest()));
+        if (!isDryRun) {
+            for (BackupId id : expired) {
+                progress.accept("deleting " + id);
+                store.deleteManifest(id);
+            }
+            BackupLease.deleteAll(store, isOlder);
+            delete(store, unused, progress);
+        }
+        return new Result(
+                expired.stream().map(BackupId::toString).toList(),
+                unused.size(),
+                expired.size() < surplus
+                        ? List.of(inUse(firstKept, leases) + "; it stays, with all later ones")
+                        : List.of());
+    }
+
+    /**
+     * Deletes one backup, also the last of a history, and the objects since the backup before it that the next one does
+     * not need. It can be repeated when the manifest is gone.
+     */
+    public static Result deleteOne(BackupStore store, BackupId id, boolean isDryRun, Progress progress)
+            throws IOException {
+        Map<BackupId, String> leases = BackupLease.held(store);
+        if (leases.containsKey(id)) {
+            throw new IOException(inUse(id, leases));
+        }
+        NavigableSet<BackupId> all = store.backups();
+        all.removeIf(each -> !each.tag().equals(id.tag()));
+        Predicate<BackupId> isOwn = each -> each.compareTo(id) <= 0 && follows(each, id.tag(), all.lower(id));
+        ObjectNames unused =
+                unused(store, id.tag(), isOwn, Stream.ofNullable(all.higher(id)).toList());
+        if (!all.contains(id) && unused.size() == 0) {
+            throw new IOException("the store has no backup " + id + "; highwater backup list shows what it has");
+        }
+        if (!isDryRun) {
+            store.deleteManifest(id);
+            BackupId newest = store.newest(id.tag());
+            if (newest != null && !all.contains(newest)) {
+                throw new IOException("the new backup " + newest + " may need some of its objects: run this again");
+            }
+            BackupLease.deleteAll(store, isOwn);
+            delete(store, unused, progress);
+        }
+        return new Result(all.contains(id) ? List.of(id.toString()) : List.of(), unused.size(), List.of());
+    }
+
+    private static String inUse(BackupId id, Map<BackupId, String> leases) {
+        return "the backup " + id + " is in use, as " + leases.get(id) + " says";
+    }
+
+    private static boolean follows(BackupId id, String tag, @Nullable BackupId before) {
+        return id.tag().equals(tag) && (before == null || id.compareTo(before) > 0);
+    }
+
+    /** The objects of the older backups and attempts that those which stay do not name. */
+    private static ObjectNames unused(
+            BackupStore store, String tag, Predicate<BackupId> isOlder, List<BackupId> staying) throws IOException {
         ObjectNames unused = store.objects(tag, isOlder);
         store.unfinishedUploads().stream()
                 .filter(name -> Optional.ofNullable(BackupId.ofObject(name))
                         .filter(isOlder)
                         .isPresent())
                 .forEach(name -> unused.set(name, true));
-        for (BackupId id : new TreeSet<>(List.of(firstKept, all.get(all.size() - 1)))) {
+        for (BackupId id : new TreeSet<>(staying)) {
             Manifest kept = store.manifest(id);
             var unusedIdentity =
                     store.readIdentity(kept.metadata(), kept.catalog()); // without it, its history is a guess
@@ -55,14 +120,7 @@ public final class BackupExpiry {
                                 .forEach(piece -> unused.set(piece.bytes().object(), false)));
             }
         }
-        if (!isDryRun) {
-            for (BackupId id : expired) {
-                progress.accept("deleting " + id);
-                store.deleteManifest(id);
-            }
-            delete(store, unused, progress);
-        }
-        return new Result(expired.stream().map(BackupId::toString).toList(), unused.size());
+        return unused;
     }
 
     private static void delete(BackupStore store, ObjectNames names, Progress progress) throws IOException {

@@ -2,6 +2,7 @@ package io.highwater.broker.backup.store;
 
 import io.highwater.controlplane.MetadataIdentity;
 import io.highwater.tiering.store.MissingObjectException;
+import io.highwater.tiering.store.UnreadableObjectException;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -58,9 +59,13 @@ public final class BackupHistories {
     /** The newest backup of the history that a cluster continues; null if it has none. */
     public @Nullable BackupId continuedBy(String clusterId, MetadataIdentity cluster) throws IOException {
         for (BackupId newest : newestOf(clusterId)) {
-            ReadableBackup last = readableFrom(newest);
-            if (last != null && cluster.continues(last.identity)) {
-                return newest;
+            try {
+                ReadableBackup last = readableFrom(newest);
+                if (last != null && cluster.continues(last.identity)) {
+                    return newest;
+                }
+            } catch (UnreadableObjectException archived) {
+                // That history stays as it is, and each backup of a new one warns of it.
             }
         }
         return null;

@@ -22,14 +22,16 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.zip.GZIPInputStream;
@@ -49,6 +51,7 @@ public final class BackupStore implements AutoCloseable {
     public static final int OBJECT_BYTES = 8 << 20;
 
     private static final String MANIFESTS = "backups";
+    private static final int COMPARED_BYTES = 1 << 20;
     private static final int MAX_INDEX_BYTES = 256 << 20;
 
     /** For a directory, which gives no error if its server is gone. A bucket has a limit of its own. */
@@ -56,6 +59,7 @@ public final class BackupStore implements AutoCloseable {
 
     private final ObjectStore objects;
     private final StoreCalls calls;
+    private final StoreRetries retries;
 
     /** Gets the logs of an index, one after the other. */
     @FunctionalInterface
@@ -78,9 +82,10 @@ public final class BackupStore implements AutoCloseable {
                 .build();
     }
 
-    private BackupStore(ObjectStore objects, int threads) {
+    private BackupStore(ObjectStore objects, StoreCalls calls, StoreRetries retries) {
         this.objects = objects;
-        calls = new StoreCalls(objects, threads, MAX_CALL);
+        this.calls = calls;
+        this.retries = retries;
     }
 
     /**
@@ -96,22 +101,46 @@ public final class BackupStore implements AutoCloseable {
         if (address.isBlank()) {
             return null;
         }
+        try {
+            ObjectStore objects = ObjectStores.open(address, optionsOf(config), usageFile);
+            return new BackupStore(objects, new StoreCalls(objects, threads, MAX_CALL), StoreRetries.NONE);
+        } catch (ConfigException e) {
+            throw new ConfigException(withOwnSettings(String.valueOf(e.getMessage())));
+        }
+    }
+
+    /** A message of a store, which names the settings of tiered storage, with those of backups. */
+    public static String withOwnSettings(String message) {
+        return message.replace("the tiered store", SETTING).replace("rsm.config.", BrokerConfig.BACKUP_STORE_OPTIONS);
+    }
+
+    /** Those of a bucket, without their prefix. */
+    public static Map<String, String> optionsOf(BrokerConfig config) {
         Map<String, String> options = new HashMap<>();
         config.fromFile().forEach((name, value) -> {
             if (name.startsWith(BrokerConfig.BACKUP_STORE_OPTIONS)) {
                 options.put(name.substring(BrokerConfig.BACKUP_STORE_OPTIONS.length()), value);
             }
         });
-        try {
-            return new BackupStore(ObjectStores.open(address, options, usageFile), threads);
-        } catch (ConfigException e) {
-            throw new ConfigException(String.valueOf(e.getMessage())
-                    .replace("the tiered store", SETTING)
-                    .replace("rsm.config.", BrokerConfig.BACKUP_STORE_OPTIONS));
-        }
+        return options;
     }
 
-    /** Creates the store if it is new, and shows that it takes objects. */
+    /** The file by which a broker remembers that it has used a directory. */
+    public static Path usageFileOf(BrokerConfig config) {
+        return config.logDirs().get(0).resolve("backup-store-in-use");
+    }
+
+    /** The same store, whose calls outlast transient failures. Closing either closes both. */
+    public BackupStore with(StoreRetries retries) {
+        return new BackupStore(objects, calls, retries);
+    }
+
+    /** False for a directory in which this machine sees no store. */
+    public boolean exists() throws IOException {
+        return calls.begin(MANIFESTS, retries, objects::isInUse).await();
+    }
+
+    /** Creates the store if it is new. */
     public void create() throws IOException {
         byte[] text = "Backups of Highwater, with all records and credentials. See: highwater backup --help\n"
                 .getBytes(StandardCharsets.UTF_8);
@@ -121,7 +150,9 @@ public final class BackupStore implements AutoCloseable {
     /** The complete backups of all clusters, oldest first. */
     public NavigableSet<BackupId> backups() throws IOException {
         NavigableSet<BackupId> ids = new TreeSet<>();
-        list(MANIFESTS, name -> Optional.ofNullable(BackupId.parse(name)).ifPresent(ids::add));
+        list(
+                MANIFESTS,
+                (name, bytes) -> Optional.ofNullable(BackupId.parse(name)).ifPresent(ids::add));
         return ids;
     }
 
@@ -136,13 +167,21 @@ public final class BackupStore implements AutoCloseable {
     /** The names of a tag's objects, without the manifests. */
     public ObjectNames objects(String tag, Predicate<BackupId> ofBackups) throws IOException {
         ObjectNames names = new ObjectNames();
-        list(folderOf(tag), name -> {
+        list(folderOf(tag), (name, bytes) -> {
             BackupId id = BackupId.ofObject(name);
             if (id != null && ofBackups.test(id)) {
-                names.set(name, true);
+                names.add(name, bytes);
             }
         });
         return names;
+    }
+
+    /** Fails as a read would if the listing lacks these batches. An archived object passes if it has been retrieved. */
+    public void checkReadable(Extent batches, ObjectNames listed) throws IOException {
+        if (!listed.has(batches)) {
+            var unused = read(batches, ByteBuffer.allocate(0));
+            listed.add(batches.object(), Long.MAX_VALUE);
+        }
     }
 
     /** When a call has last ended, or a listing has gone on; by the monotonic clock. */
@@ -152,7 +191,7 @@ public final class BackupStore implements AutoCloseable {
 
     /** The names of objects whose uploads have left something, of all clusters. */
     List<String> unfinishedUploads() throws IOException {
-        return calls.begin(MANIFESTS, objects::unfinishedUploads).await();
+        return calls.begin(MANIFESTS, retries, objects::unfinishedUploads).await();
     }
 
     /** Fails also if it has a later format. */
@@ -189,7 +228,7 @@ public final class BackupStore implements AutoCloseable {
 
     /** Begins to store a stream of that length, which may be asked for several times. */
     public Call<Boolean> beginPut(String name, Supplier<InputStream> content, int length) {
-        return act(keyOf(name), () -> objects.put(keyOf(name), content, length));
+        return act(keyOf(name), () -> putOnce(keyOf(name), content, length));
     }
 
     /** Reads what {@link #putJson} has stored. */
@@ -259,8 +298,27 @@ public final class BackupStore implements AutoCloseable {
         return into;
     }
 
+    /** The names of the objects beside the manifests, see {@link BackupLease}. */
+    Set<String> marks() throws IOException {
+        Set<String> names = new TreeSet<>();
+        list(MANIFESTS, (name, bytes) -> {
+            if (BackupId.ofObject(name) != null) {
+                names.add(name);
+            }
+        });
+        return names;
+    }
+
+    void putMark(String name, String text) throws IOException {
+        put(MANIFESTS + "/" + name, text.getBytes(StandardCharsets.UTF_8));
+    }
+
     void deleteManifest(BackupId id) throws IOException {
-        String key = MANIFESTS + "/" + id;
+        deleteMark(id.toString());
+    }
+
+    void deleteMark(String name) throws IOException {
+        String key = MANIFESTS + "/" + name;
         var unused = act(key, () -> objects.delete(key)).await();
     }
 
@@ -290,30 +348,66 @@ public final class BackupStore implements AutoCloseable {
     }
 
     private Call<Boolean> act(String key, Action action) {
-        return calls.begin(key, () -> {
+        return calls.begin(key, retries, () -> {
             action.run();
             return true;
         });
     }
 
     private void put(String key, byte[] bytes) throws IOException {
-        var unused = act(key, () -> objects.put(key, bytes)).await();
+        var unused = act(key, () -> putOnce(key, () -> new ByteArrayInputStream(bytes), bytes.length))
+                .await();
+    }
+
+    /** A write-once store refuses an object that it has already, as after an upload whose answer was lost. */
+    private void putOnce(String key, Supplier<InputStream> content, int length) throws IOException {
+        try {
+            objects.put(key, content, length);
+        } catch (IOException refusal) {
+            if (objects.isTransient(refusal) || !holds(key, content.get(), length)) {
+                throw refusal;
+            }
+        }
+    }
+
+    private boolean holds(String key, InputStream content, int length) throws IOException {
+        try {
+            for (long position = 0; position < length; position += COMPARED_BYTES) {
+                byte[] wanted = content.readNBytes(COMPARED_BYTES);
+                byte[] stored = new byte[wanted.length];
+                objects.read(key, position, ByteBuffer.wrap(stored));
+                if (!Arrays.equals(wanted, stored)) {
+                    return false;
+                }
+            }
+            return true;
+        } catch (IOException e) {
+            if (objects.isTransient(e)) {
+                throw e;
+            }
+            return false; // the refusal says more
+        }
     }
 
     private byte[] whole(String key) throws IOException {
-        return calls.begin(key, () -> objects.getAll(key, MAX_INDEX_BYTES)).await();
+        return calls.begin(key, retries, () -> objects.getAll(key, MAX_INDEX_BYTES))
+                .await();
     }
 
-    private void list(String folder, Consumer<String> onName) throws IOException {
+    /** After a failure, a name can come twice. */
+    private void list(String folder, ObjLongConsumer<String> onName) throws IOException {
         AtomicLong names = new AtomicLong();
-        Call<Boolean> call = act(
-                folder,
-                () -> objects.list(folder, key -> {
-                    onName.accept(key.substring(folder.length() + 1));
-                    names.incrementAndGet();
-                    calls.onAnswer();
-                }));
-        var unused = call.await(names::get);
+        ObjLongConsumer<String> onObject = (key, bytes) -> {
+            onName.accept(key.substring(folder.length() + 1), bytes);
+            names.incrementAndGet();
+            calls.onAnswer();
+        };
+        Optional<String> next = Optional.empty();
+        do {
+            String page = next.orElse(null);
+            next = calls.begin(folder, retries, () -> Optional.ofNullable(objects.listPage(folder, page, onObject)))
+                    .await(names::get);
+        } while (next.isPresent());
     }
 
     private <T> T parse(String key, byte[] bytes, Class<T> type) throws IOException {

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param metadata Kafka's records, see {@code ImageRecords}
  * @param catalog its {@link BackupCatalog}
  * @param indexes a {@link LogIndex} from each broker
+ * @param excludedTopics as {@code --exclude-topics} has named them
  */
 public record Manifest(
         int version,
@@ -29,9 +30,15 @@ public record Manifest(
         long uploadedBytes,
         Extent metadata,
         Extent catalog,
-        List<Extent> indexes) {
+        List<Extent> indexes,
+        List<String> excludedTopics) {
     /** Of the format of all objects of a backup. */
     public static final int VERSION = 1;
+
+    /** Release 0.5 has written no list of excluded topics. */
+    public Manifest {
+        excludedTopics = Objects.requireNonNullElse(excludedTopics, List.of());
+    }
 
     /** Its id, which {@link BackupStore#manifest} has checked. */
     public BackupId parsedId() {

@@ -15,9 +15,15 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
+import org.apache.kafka.common.utils.internals.ExponentialBackoff;
 
-/** Runs the calls to a store on threads of their own, so that no caller waits for ever. Any thread. */
+/**
+ * Runs the calls to a store on threads of their own, so that no caller waits for ever, and repeats them after transient
+ * failures. Any thread.
+ */
 public final class StoreCalls {
+    private static final ExponentialBackoff PAUSES = new ExponentialBackoff(100, 2, 5_000, 0.2);
+
     private final ObjectStore objects;
     private final Duration limit;
     private final ThreadPoolExecutor pool;
@@ -37,11 +43,18 @@ public final class StoreCalls {
         pool.allowCoreThreadTimeOut(true);
     }
 
-    /** @param key for messages */
-    <T> Call<T> begin(String key, Callable<T> work) {
-        Call<T> call = new Call<>(key, new FutureTask<>(work));
-        pool.execute(call.result);
-        return call;
+    /**
+     * @param key for messages
+     * @param work may run several times, also after it has had its effect
+     */
+    <T> Call<T> begin(String key, StoreRetries retries, Callable<T> work) {
+        return new Call<>(key, retries, work);
+    }
+
+    private <T> FutureTask<T> start(Callable<T> work) {
+        FutureTask<T> task = new FutureTask<>(work);
+        pool.execute(task);
+        return task;
     }
 
     void onAnswer() {
@@ -63,14 +76,20 @@ public final class StoreCalls {
         Threads.named("highwater-backup-cancel").newThread(interruption).start();
     }
 
-    /** A call to the store. Only its own thread is ever interrupted. */
+    /** A call to the store. For one caller; only its own thread is ever interrupted. */
     public final class Call<T> {
         private final String key;
-        private final FutureTask<T> result;
+        private final StoreRetries retries;
+        private final Callable<T> work;
+        private FutureTask<T> result;
+        private int failures;
+        private long giveUpAtMs;
 
-        private Call(String key, FutureTask<T> result) {
+        private Call(String key, StoreRetries retries, Callable<T> work) {
             this.key = key;
-            this.result = result;
+            this.retries = retries;
+            this.work = work;
+            result = start(work);
         }
 
         /** Waits for its end. */
@@ -80,27 +99,59 @@ public final class StoreCalls {
 
         /** It does not count as hung while that number grows. */
         T await(LongSupplier progress) throws IOException {
-            long before = progress.getAsLong();
             try {
-                T value = objects.endsHungCalls() ? result.get() : result.get(limit.toMillis(), TimeUnit.MILLISECONDS);
-                onAnswer();
-                return value;
-            } catch (ExecutionException e) {
-                throw e.getCause() instanceof IOException failure
-                        ? failure
-                        : new IOException("cannot use " + objects.locationOf(key) + ": " + e.getCause(), e);
-            } catch (TimeoutException e) {
-                if (progress.getAsLong() > before) {
-                    return await(progress);
+                while (true) {
+                    try {
+                        return awaitAttempt(progress);
+                    } catch (ExecutionException e) {
+                        if (!(e.getCause() instanceof IOException failure)) {
+                            throw new IOException("cannot use " + objects.locationOf(key) + ": " + e.getCause(), e);
+                        }
+                        if (!objects.isTransient(failure) || pool.isShutdown()) {
+                            throw failure;
+                        }
+                        Thread.sleep(Math.min(PAUSES.backoff(failures), timeLeftAfter(failure)));
+                        result = start(work);
+                    }
                 }
-                cancel();
-                throw new IOException("the store hangs: no answer about " + objects.locationOf(key) + " in "
-                        + limit.toSeconds() + " s");
             } catch (InterruptedException e) {
-                cancel();
                 Thread.currentThread().interrupt();
                 throw new InterruptedIOException("interrupted at " + objects.locationOf(key));
+            } finally {
+                cancel();
             }
+        }
+
+        /** A call to a directory that hangs is not repeated: it goes on by itself when the server is back. */
+        private T awaitAttempt(LongSupplier progress) throws IOException, ExecutionException, InterruptedException {
+            long waitMs = limit.toMillis();
+            while (true) {
+                long before = progress.getAsLong();
+                try {
+                    T value = objects.endsHungCalls() ? result.get() : result.get(waitMs, TimeUnit.MILLISECONDS);
+                    onAnswer();
+                    return value;
+                } catch (TimeoutException e) {
+                    if (progress.getAsLong() == before) {
+                        IOException hang = new IOException("the store hangs: no answer about " + objects.locationOf(key)
+                                + " in " + limit.toSeconds() + " s");
+                        waitMs = Math.min(limit.toMillis(), timeLeftAfter(hang));
+                    }
+                }
+            }
+        }
+
+        /** In milliseconds. Throws the failure if there is none. */
+        private long timeLeftAfter(IOException failure) throws IOException {
+            long nowMs = Clock.SYSTEM.monotonicMs();
+            if (failures++ == 0) {
+                giveUpAtMs = nowMs + retries.waitMs();
+            }
+            if (nowMs >= giveUpAtMs) {
+                throw failure;
+            }
+            retries.listener().onRetry(String.valueOf(failure.getMessage()));
+            return giveUpAtMs - nowMs;
         }
 
         /** Gives it up, without waiting. It may still take effect. */

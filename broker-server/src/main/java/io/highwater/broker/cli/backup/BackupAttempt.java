@@ -35,6 +35,7 @@ import org.apache.kafka.common.requests.DescribeConfigsRequest;
 final class BackupAttempt implements AutoCloseable {
     private final String attemptId = UUID.randomUUID().toString().substring(0, 8);
     private final String clusterId;
+    private final BackupStep.Options options;
     private final List<Link> links = new ArrayList<>();
 
     /** After a signal, the next backup need not wait until the brokers give up. */
@@ -62,7 +63,8 @@ final class BackupAttempt implements AutoCloseable {
     /** Only its thread uses the connection. */
     private record Link(Node broker, BrokerConnections connection, ExecutorService thread) {}
 
-    BackupAttempt(ClusterConnection connection, Cluster cluster) {
+    BackupAttempt(ClusterConnection connection, Cluster cluster, BackupStep.Options options) {
+        this.options = options;
         clusterId = cluster.id();
         cluster.brokers().stream()
                 .sorted(Comparator.comparingInt(Node::id))
@@ -155,7 +157,11 @@ final class BackupAttempt implements AutoCloseable {
 
     private BackupStep step(Kind kind, Results before) {
         return new BackupStep(
-                kind, attemptId, links.stream().map(link -> link.broker.id()).toList(), before);
+                kind,
+                attemptId,
+                links.stream().map(link -> link.broker.id()).toList(),
+                before,
+                kind == Kind.OPEN ? options : null);
     }
 
     private Answer send(Link link, BackupStep step) throws Refusal {

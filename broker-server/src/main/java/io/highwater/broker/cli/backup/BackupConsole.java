@@ -42,19 +42,21 @@ public final class BackupConsole {
         fields.put("partitions", backup.partitions());
         fields.put("bytes", backup.bytes());
         fields.put("uploadedBytes", backup.uploadedBytes());
+        fields.put("excludedTopics", backup.excludedTopics());
         return fields;
     }
 
     /** The same in words, behind its id. */
     public static String describe(Manifest backup) {
-        return "cluster %s, brokers %s, topics: %d, partitions: %d, %s, of which %s new"
+        return "cluster %s, brokers %s, topics: %d, partitions: %d, %s, of which %s new%s"
                 .formatted(
                         backup.clusterId(),
                         withCommas(backup.brokers()),
                         backup.topics(),
                         backup.partitions(),
                         Phrases.size(backup.bytes()),
-                        Phrases.size(backup.uploadedBytes()));
+                        Phrases.size(backup.uploadedBytes()),
+                        backup.excludedTopics().isEmpty() ? "" : ", without " + withCommas(backup.excludedTopics()));
     }
 
     /** Of its cut. */
@@ -84,6 +86,11 @@ public final class BackupConsole {
             progressAtMs = nowMs;
             note(line);
         }
+    }
+
+    /** The progress of a {@code BackupCheck}. */
+    public void onRead(long bytes, long allBytes) {
+        progress(Phrases.size(bytes) + " of " + Phrases.size(allBytes) + " read");
     }
 
     /** Returns the exit code. */

@@ -1,5 +1,6 @@
 package io.highwater.broker.cli.backup;
 
+import io.highwater.broker.backup.BackupStep;
 import io.highwater.broker.backup.BackupStep.Answer;
 import io.highwater.broker.backup.BackupStep.Kind;
 import io.highwater.broker.backup.BackupStep.Results;
@@ -14,53 +15,75 @@ import java.io.IOException;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.internals.ExponentialBackoff;
 import org.jspecify.annotations.Nullable;
 
 /** Leads all brokers through the steps of a backup, and begins again while the cluster is not ready. */
 public final class BackupRun {
-    private static final int MAX_ATTEMPTS = 100;
+    /** How often the time to wait can begin. */
+    private static final int MAX_WAITS = 100;
+
     private static final ExponentialBackoff PAUSES = new ExponentialBackoff(500, 2, 8_000, 0.2);
 
     private final ClusterConnection connection;
     private final BackupConsole console;
+    private final BackupStep.Options options;
     private @Nullable Cluster known;
     private long uploadedBytes;
 
     /** Connects to nobody yet. */
-    public BackupRun(ClusterConnection connection, BackupConsole console) {
+    public BackupRun(ClusterConnection connection, BackupConsole console, BackupStep.Options options) {
+        this.options = options;
         this.connection = connection;
         this.console = console;
     }
 
     /**
-     * Returns when the backup is complete.
+     * Returns when the backup is complete. Attempts may fail for the time that the options name. One that runs longer
+     * than this has uploaded much, and the time begins anew.
      *
-     * @param waitMs how long attempts may fail. One that runs longer than this has uploaded much, and the time begins anew
      * @throws IOException with the reason of the last failure
      */
-    public Manifest run(long waitMs) throws IOException, InterruptedException {
-        known = connection.describe(List.of());
-        console.note(connection.introduce(known));
+    public Manifest run() throws IOException, InterruptedException {
         long giveUpAtMs = 0;
         int failures = 0;
-        for (int attempt = 1; ; attempt++) {
+        int waits = 0;
+        while (true) {
             long beganMs = Clock.SYSTEM.monotonicMs();
+            long uploadedBefore = uploadedBytes;
             try {
-                return attempt(attempt == 1 ? known : describeAgain(known));
+                return attempt(known == null ? describeFirst() : describeAgain(known));
             } catch (BackupAttempt.Refusal e) {
                 long nowMs = Clock.SYSTEM.monotonicMs();
-                if (attempt == 1 || nowMs - beganMs > waitMs) {
-                    giveUpAtMs = nowMs + waitMs;
+                boolean hasGoneFar = nowMs - beganMs > options.waitMs() && uploadedBytes > uploadedBefore;
+                if (waits == 0 || (hasGoneFar && waits < MAX_WAITS)) {
+                    giveUpAtMs = nowMs + options.waitMs();
                     failures = 0;
+                    waits++;
                 }
-                long pauseMs = PAUSES.backoff(failures++);
-                if (!e.isRetriable() || nowMs + pauseMs > giveUpAtMs || attempt == MAX_ATTEMPTS) {
+                if (!e.isRetriable() || nowMs >= giveUpAtMs) {
                     throw new IOException("the backup has failed: " + e.getMessage(), e);
                 }
                 console.note("Trying again: " + e.getMessage());
-                Thread.sleep(pauseMs);
+                Thread.sleep(Math.min(PAUSES.backoff(failures++), giveUpAtMs - nowMs));
             }
+        }
+    }
+
+    /** A cluster that does not answer may be busy. A refused login is final. */
+    private Cluster describeFirst() throws BackupAttempt.Refusal, InterruptedException {
+        try {
+            Cluster first = connection.describe(List.of());
+            console.note(connection.introduce(first));
+            known = first;
+            return first;
+        } catch (StartRefusedException e) {
+            if (options.waitMs() > 0 && Errors.maybeUnwrapException(e.getCause()) instanceof RetriableException) {
+                throw new BackupAttempt.Refusal(Reason.of(e), true);
+            }
+            throw e;
         }
     }
 
@@ -80,7 +103,7 @@ public final class BackupRun {
     private Manifest attempt(Cluster cluster) throws BackupAttempt.Refusal, InterruptedException {
         Results results = Results.uploaded(uploadedBytes);
         List<Answer> answers = List.of();
-        try (BackupAttempt brokers = new BackupAttempt(connection, cluster)) {
+        try (BackupAttempt brokers = new BackupAttempt(connection, cluster, options)) {
             for (Kind kind : EnumSet.range(Kind.OPEN, Kind.FINISH)) {
                 Results before = results;
                 answers = brokers.take(kind, before, soFar -> onProgress(kind, before, soFar));
@@ -89,11 +112,19 @@ public final class BackupRun {
                 answers.forEach(answer -> answer.warnings().forEach(warning -> console.note("Warning: " + warning)));
             }
         }
-        return Objects.requireNonNull(answers.get(0).manifest());
+        Manifest made = Objects.requireNonNull(answers.get(0).manifest());
+        if (!made.excludedTopics().equals(options.excludedTopics())) {
+            console.note("Warning: the backup has all topics, because --exclude-topics needs brokers of 0.6 or later");
+        }
+        return made;
     }
 
     private void onProgress(Kind kind, Results before, List<Answer> answers) {
         uploadedBytes = sum(before, answers).uploadedBytes();
+        answers.stream()
+                .filter(answer -> !answer.done())
+                .flatMap(answer -> answer.warnings().stream())
+                .forEach(reason -> console.note("Trying again: " + reason));
         long leftBytes = answers.stream().mapToLong(Answer::leftBytes).sum();
         console.progress(
                 switch (kind) {

@@ -1,11 +1,12 @@
 package io.highwater.broker.cli.backup;
 
 import io.highwater.broker.backup.restore.RestorePlan;
-import io.highwater.broker.backup.store.BackupCatalog;
+import io.highwater.broker.backup.restore.SuspendedSettings;
 import io.highwater.broker.backup.store.BackupCatalog.Topic;
 import io.highwater.broker.backup.store.ProtectiveSettings;
 import io.highwater.broker.boot.Reason;
 import io.highwater.controlplane.format.RestoredCluster;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -49,33 +50,44 @@ public final class RestoreFinish {
     /** The faults are one sentence for each change that the cluster has refused. */
     public record Result(List<String> changedTopics, List<String> faults) {}
 
-    /** Changes the settings of the topics of the catalog that the cluster has. */
-    public static Result run(Admin admin, String id, BackupCatalog catalog, BackupConsole console)
-            throws ExecutionException, InterruptedException {
+    /** For a cluster that does not show its {@link SuspendedSettings}. */
+    @FunctionalInterface
+    public interface Fallback {
+        /** Reads them from this backup, or with null from the newest. */
+        SuspendedSettings read(@Nullable String id) throws IOException;
+    }
+
+    /**
+     * Changes the settings of the restored topics that the cluster still has.
+     *
+     * @param id of the backup that the user expects the cluster to come from; null for any
+     */
+    public static Result run(Admin admin, @Nullable String id, Fallback store, BackupConsole console)
+            throws IOException, ExecutionException, InterruptedException {
         Config defaults = Objects.requireNonNull(
                 admin.describeConfigs(List.of(ALL_BROKERS)).all().get().get(ALL_BROKERS));
         ConfigEntry mark = defaults.get(RestoredCluster.UNFINISHED_SETTING);
         String origin = mark == null ? null : mark.value(); // Kafka hides the value
-        if (origin != null && !origin.equals(id)) {
+        if (origin != null && id != null && !origin.equals(id)) {
             return new Result(List.of(), List.of("This cluster was restored from another backup, " + origin + "."));
         }
         Set<String> ids = admin.listTopics().listings().get().stream()
                 .map(listing -> listing.topicId().toString())
                 .collect(Collectors.toSet());
-        List<Topic> topics = catalog.topics().stream()
-                .filter(topic -> ids.contains(topic.id()))
-                .toList();
         if (mark == null) {
             console.note("This cluster has no unfinished restore, so nothing is changed.");
-            return new Result(
-                    List.of(), topics.isEmpty() ? List.of("This cluster has no topic of that backup.") : List.of());
+            return new Result(List.of(), signsOfWrongCluster(ids, id, store, console));
         }
-        List<String> missing = missingRetention(admin, defaults, catalog.fileSettings(), topics);
+        SuspendedSettings suspended = suspendedOf(defaults, origin == null ? id : origin, store);
+        List<Topic> all = suspended.asInCatalog();
+        List<Topic> topics =
+                all.stream().filter(topic -> ids.contains(topic.id())).toList();
+        List<String> missing = missingRetention(admin, defaults, suspended.fileSettings(), topics);
         if (!missing.isEmpty()) {
             return new Result(List.of(), missing);
         }
         RestoreFinish finish = new RestoreFinish(admin);
-        finish.findHidden(catalog.topics().stream()
+        finish.findHidden(all.stream()
                 .filter(topic -> !topic.isInternal() && !ids.contains(topic.id()))
                 .map(Topic::name)
                 .toList());
@@ -92,13 +104,39 @@ public final class RestoreFinish {
             console.progress(done + " of " + topics.size() + " topics are done");
         }
         if (finish.faults.isEmpty() && origin != null) {
-            AlterConfigOp unmark = new AlterConfigOp(
-                    new ConfigEntry(RestoredCluster.UNFINISHED_SETTING, null), AlterConfigOp.OpType.DELETE);
-            admin.incrementalAlterConfigs(Map.of(ALL_BROKERS, List.of(unmark)))
-                    .all()
-                    .get();
+            List<AlterConfigOp> unmark = defaults.entries().stream()
+                    .map(ConfigEntry::name)
+                    .filter(name -> name.equals(mark.name()) || name.startsWith(RestoredCluster.SUSPENDED_PREFIX))
+                    .map(name -> new AlterConfigOp(new ConfigEntry(name, null), AlterConfigOp.OpType.DELETE))
+                    .toList();
+            admin.incrementalAlterConfigs(Map.of(ALL_BROKERS, unmark)).all().get();
         }
         return new Result(List.copyOf(finish.changed), finish.faults);
+    }
+
+    private static SuspendedSettings suspendedOf(Config defaults, @Nullable String id, Fallback store)
+            throws IOException {
+        SuspendedSettings kept = SuspendedSettings.in(defaults);
+        try {
+            return kept == null ? store.read(id) : kept;
+        } catch (IOException e) {
+            throw new IOException(
+                    "this cluster was restored by 0.5, or runs that or Kafka, so only the backup has its topics' settings: "
+                            + e.getMessage(),
+                    e);
+        }
+    }
+
+    private static List<String> signsOfWrongCluster(
+            Set<String> topicIds, @Nullable String id, Fallback store, BackupConsole console) {
+        try {
+            return store.read(id).topics().stream().anyMatch(topic -> topicIds.contains(topic.id()))
+                    ? List.of()
+                    : List.of("This cluster has no topic of that backup.");
+        } catch (IOException e) {
+            console.note("It was not compared with a backup: " + e.getMessage());
+            return List.of();
+        }
     }
 
     /** The list of topics leaves out those that the login may not see, as if they were deleted. */

@@ -47,6 +47,7 @@ public record RestoreReport(
         fields.put("replicas", node.replicaCount());
         fields.put("bytes", node.sizeBytes());
         fields.put("notes", notes);
+        fields.put("lost", request.lost());
         List<String> lines = new ArrayList<>(List.of(
                 "The backup %s has cluster %s as it was at %s."
                         .formatted(manifest.id(), manifest.clusterId(), BackupConsole.timeOf(manifest)),
@@ -68,26 +69,39 @@ public record RestoreReport(
                             .formatted(topic.name(), topic.partitions().size(), new TreeMap<>(topic.settings()))));
         }
         lines.addAll(notes);
+        request.lost().forEach(range -> lines.add(range.sentence()));
         console.result(Map.of("plan", fields), lines);
     }
 
     /** When the node can start. */
     public void done(RestorePlan.Request request) {
         List<String> lines = new ArrayList<>();
-        lines.add("Node " + config.nodeId() + " is restored.");
+        lines.add("Node " + config.nodeId() + " is restored"
+                + (request.lost().isEmpty() ? "." : ", without the lost offsets above."));
         if (!(config.isController() && cluster.brokers().equals(List.of(config.nodeId())))
                 || config.quorumVoters().size() > 1) {
             lines.add("Each other node needs: highwater restore " + manifest.id() + " -c FILE --broker-ids "
                     + BackupConsole.withCommas(cluster.brokers())
                     + (request.topics().isEmpty() ? "" : " --topics " + BackupConsole.withCommas(request.topics()))
+                    + (request.lost().isEmpty() ? "" : " --skip-corrupt")
                     + (request.clusterId() == null ? "" : " -t " + request.clusterId()));
         }
         lines.addAll(missingSettings());
         lines.add(STATE_OUTSIDE);
         lines.add("Start all nodes, look at the topics, and restart the clients.");
         lines.add("Retention and tiering are off. If this cluster is to stay, switch them on: highwater restore "
-                + manifest.id() + " --finish -c FILE --bootstrap-server HOST:PORT");
-        console.result(Map.of("id", manifest.id(), "clusterId", cluster.clusterId(), "nodeId", config.nodeId()), lines);
+                + manifest.id() + " --finish --bootstrap-server HOST:PORT");
+        console.result(
+                Map.of(
+                        "id",
+                        manifest.id(),
+                        "clusterId",
+                        cluster.clusterId(),
+                        "nodeId",
+                        config.nodeId(),
+                        "lost",
+                        request.lost()),
+                lines);
     }
 
     /** Another backup that cannot be read must not stop this restore. */
@@ -115,6 +129,10 @@ public record RestoreReport(
                 "Later records are missing, and their offsets will be used again. Open and prepared transactions are"
                         + " aborted. ACLs and users that were deleted since exist again. Per-broker dynamic configs are not restored.");
         notes.add(STATE_OUTSIDE);
+        if (!manifest.excludedTopics().isEmpty()) {
+            notes.add("The backup was made without the topics " + BackupConsole.withCommas(manifest.excludedTopics())
+                    + ", which do not come back.");
+        }
         if (cluster.brokers().size() < manifest.brokers().size()) {
             notes.add("A cluster-wide min.insync.replicas, which most clusters have, comes back and overrides the file."
                     + " Lower it with kafka-configs if there are too few brokers for it.");

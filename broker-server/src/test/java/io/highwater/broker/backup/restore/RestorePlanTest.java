@@ -23,7 +23,20 @@ import org.junit.jupiter.api.Test;
 class RestorePlanTest {
     private static final Extent FILE = new Extent("", 0, 0, 0);
     private static final Manifest MANIFEST = new Manifest(
-            1, "20260101T000000Z-00000000", "original", null, 0, List.of(1, 2, 3), 1, 60, 0, 0, FILE, FILE, List.of());
+            1,
+            "20260101T000000Z-00000000",
+            "original",
+            null,
+            0,
+            List.of(1, 2, 3),
+            1,
+            60,
+            0,
+            0,
+            FILE,
+            FILE,
+            List.of(),
+            List.of());
 
     @Test
     void placesReplicasEvenlyOnAnyBrokers() {
@@ -84,6 +97,6 @@ class RestorePlanTest {
         return RestorePlan.of(
                 MANIFEST,
                 new BackupCatalog(0, 0, null, new ProtectiveSettings(Map.of()), List.of(orders)),
-                new RestorePlan.Request(new TreeSet<>(brokers), new TreeSet<>(topics), id));
+                new RestorePlan.Request(new TreeSet<>(brokers), new TreeSet<>(topics), id, List.of()));
     }
 }

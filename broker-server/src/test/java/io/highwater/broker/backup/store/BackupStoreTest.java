@@ -24,8 +24,8 @@ class BackupStoreTest {
         try (BackupStore store = open(Map.of(BackupStore.SETTING, "file:" + root))) {
             for (int version : List.of(Manifest.VERSION, Manifest.VERSION + 1)) {
                 String id = new BackupId(version, "00000000").toString();
-                store.putManifest(
-                        new Manifest(version, id, "c", null, 0, List.of(), 0, 0, 0, 0, FILE, FILE, List.of()));
+                store.putManifest(new Manifest(
+                        version, id, "c", null, 0, List.of(), 0, 0, 0, 0, FILE, FILE, List.of(), List.of()));
             }
 
             assertThatThrownBy(() -> BackupExpiry.run(

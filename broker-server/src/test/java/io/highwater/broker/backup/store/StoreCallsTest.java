@@ -1,5 +1,6 @@
 package io.highwater.broker.backup.store;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.highwater.tiering.store.ObjectStore;
@@ -10,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,13 +39,32 @@ class StoreCallsTest {
     }
 
     @Test
+    void aDirectoryIsWaitedForWhileItHangsOrItsServerFails(@TempDir Path root) throws IOException {
+        HungFile file = new HungFile();
+        AtomicInteger attempts = new AtomicInteger();
+        try (ObjectStore directory = ObjectStores.open("file:" + root, Map.of(), null)) {
+            StoreCalls calls = new StoreCalls(directory, 1, Duration.ofMillis(10));
+            StoreRetries retries = new StoreRetries(60_000, reason -> file.served.complete(true));
+
+            assertThat(calls.begin("hung", retries, file::write).await()).isTrue();
+            StoreCalls.Call<Boolean> failing = calls.begin("failing", retries, () -> {
+                String reason = attempts.incrementAndGet() == 1 ? "Stale file handle" : "No space left on device";
+                throw new IOException(reason, new IOException(reason));
+            });
+            assertThatThrownBy(failing::await).hasMessageContaining("No space");
+            assertThat(attempts).hasValue(2);
+            calls.close();
+        }
+    }
+
+    @Test
     @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void nobodyWaitsForADirectoryThatHangs(@TempDir Path root) throws IOException {
         HungFile file = new HungFile();
         try (ObjectStore directory = ObjectStores.open("file:" + root, Map.of(), null)) {
             StoreCalls calls = new StoreCalls(directory, 1, Duration.ofMillis(10));
-            StoreCalls.Call<Boolean> running = calls.begin("first", file::write);
-            StoreCalls.Call<Boolean> waiting = calls.begin("second", () -> true);
+            StoreCalls.Call<Boolean> running = calls.begin("first", StoreRetries.NONE, file::write);
+            StoreCalls.Call<Boolean> waiting = calls.begin("second", StoreRetries.NONE, () -> true);
             file.begun.join();
 
             assertThatThrownBy(running::await).hasMessageContainingAll("the store hangs", "first");
