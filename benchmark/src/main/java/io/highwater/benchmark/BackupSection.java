@@ -3,6 +3,7 @@ package io.highwater.benchmark;
 import io.highwater.benchmark.Section.Scenario;
 import io.highwater.benchmark.load.BackupLatencyLoad;
 import io.highwater.benchmark.load.BackupSpeedLoad;
+import io.highwater.benchmark.load.TopicRestoreLoad;
 import io.highwater.benchmark.measure.Alternation;
 import java.text.DecimalFormat;
 import java.text.DecimalFormatSymbols;
@@ -27,6 +28,11 @@ record BackupSection(double length, double size) {
                 "default rate, 1,000 records/s",
                 new Alternation(1, 0, rounds(2), 0),
                 cluster -> new BackupLatencyLoad(cluster, bytes(0.5)));
+        Scenario topic = new Scenario(
+                "topic",
+                title(2) + " into a running node",
+                new Alternation(0, 0, 1, 0),
+                cluster -> new TopicRestoreLoad(cluster, bytes(2), FEW_PARTITIONS));
         return new Section(
                 NAME,
                 1,
@@ -36,16 +42,20 @@ record BackupSection(double length, double size) {
                         speed("1-gib", 1, FEW_PARTITIONS, 4),
                         speed("10-gib", 10, FEW_PARTITIONS, 1),
                         speed("partitions", 1, many, 2),
+                        topic,
                         latency));
     }
 
     private Scenario speed(String name, int gib, int partitions, int rounds) {
         return new Scenario(
                 name,
-                new DecimalFormat("0.##", DecimalFormatSymbols.getInstance(Locale.ROOT)).format(gib * size) + " GiB"
-                        + (partitions == FEW_PARTITIONS ? "" : ", " + LargeSections.title(partitions)),
+                title(gib) + (partitions == FEW_PARTITIONS ? "" : ", " + LargeSections.title(partitions)),
                 new Alternation(0, 0, 1, 0),
                 cluster -> new BackupSpeedLoad(cluster, bytes(gib), partitions, rounds(rounds)));
+    }
+
+    private String title(int gib) {
+        return new DecimalFormat("0.##", DecimalFormatSymbols.getInstance(Locale.ROOT)).format(gib * size) + " GiB";
     }
 
     private long bytes(double gib) {

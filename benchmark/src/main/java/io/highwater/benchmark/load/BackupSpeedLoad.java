@@ -38,8 +38,15 @@ public final class BackupSpeedLoad implements MeasuredLoad {
         this.rounds = rounds;
         node = cluster.node(1);
         target = cluster.scratch().resolve("target");
+        prepare(cluster, bytes);
+        topics = new BackedUpTopics(cluster, partitions);
+        topics.write(bytes);
+    }
+
+    /** Checks that the disk has room, and lifts the rate limit of backups. */
+    static void prepare(MeasuredCluster cluster, long bytes) throws Exception {
         long neededBytes = (long) (bytes * ROOM_PER_BYTE);
-        if (Files.getFileStore(node.data()).getUsableSpace() < neededBytes) {
+        if (Files.getFileStore(cluster.node(1).data()).getUsableSpace() < neededBytes) {
             throw new IOException("the disk needs " + (neededBytes >> 20) + " MiB free: use --data or --size");
         }
         var noLimit =
@@ -49,8 +56,6 @@ public final class BackupSpeedLoad implements MeasuredLoad {
                 .incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.BROKER, ""), List.of(noLimit)))
                 .all()
                 .get();
-        topics = new BackedUpTopics(cluster, partitions);
-        topics.write(bytes);
     }
 
     @Override

@@ -147,6 +147,20 @@ public final class MeasuredNode {
         return withSettings(List.of(launcher(), "restore", "--set", "log.dirs=" + directory, "-c"));
     }
 
+    /** That of a restore of one topic into this running node. */
+    public List<String> restoreCommand(MeasuredTopic topic, MeasuredTopic copy) {
+        return withSettings(List.of(
+                launcher(),
+                "restore",
+                "--bootstrap-server",
+                address(),
+                "--topics",
+                topic.name(),
+                "--as",
+                copy.name(),
+                "-c"));
+    }
+
     /** How many lines of its log contain a match. */
     public long countLogged(Pattern pattern) throws IOException {
         try (Stream<String> lines = Files.lines(log)) {

@@ -142,12 +142,19 @@ enum CommandTable {
             new Row(JSON, "print the result as JSON")),
     RESTORE(
             "[ID]",
-            "fill the empty log directories of a node from a backup, by default the newest, in place of format",
+            "fill the empty log directories of a node from a backup, by default the newest, in place of format; or restore topics into a running cluster",
             "0 if it is done, 1 if not",
             new Row(CONFIG, "the node's server.properties, with highwater.backup.store"),
             Rows.SETTING,
             new Row(Option.BROKER_IDS, "all brokers of the new cluster, with commas; by default those of the backup"),
-            new Row(Option.TOPICS, "only these topics, with commas"),
+            new Row(
+                    Option.TOPICS,
+                    "only these topics, with commas; with --bootstrap-server, into that running cluster"),
+            new Row(Option.AS, "in a running cluster: another name for the one topic"),
+            new Row(Option.UNTIL, "in a running cluster: only records up to this time, such as 2026-12-29T14:00:00Z"),
+            new Row(
+                    Option.GROUPS,
+                    "in a running cluster: move these stopped groups to the records at which they were; with commas"),
             new Row(CLUSTER_ID, "the new cluster's id; by default one that follows from backup, brokers and topics"),
             new Row(STANDALONE, Rows.ALONE),
             new Row(INITIAL_CONTROLLERS, Rows.LISTED),
@@ -157,11 +164,15 @@ enum CommandTable {
                     "restore what is whole of a corrupt backup, and name the offsets that are lost"),
             new Row(
                     WAIT,
-                    "try again for so long while the store fails; by default " + StoreRetries.DEFAULT_WAIT_SECONDS),
+                    "try again for so long while the store fails, or the cluster that gets --topics; by default "
+                            + StoreRetries.DEFAULT_WAIT_SECONDS),
             new Row(DRY_RUN, "say what would come back, and change nothing"),
             new Row(Option.FINISH, "give the topics of the restored, running cluster their retention and tiering back"),
-            new Row(BOOTSTRAP_SERVER, "with --finish: " + Rows.SERVER.text()),
-            new Row(COMMAND_CONFIG, "with --finish: " + Rows.CLIENT.text()),
+            new Row(
+                    BOOTSTRAP_SERVER,
+                    "the running cluster, for --topics or --finish; for --finish, " + BalanceCommandLine.DEFAULT_SERVER
+                            + " if nothing names one"),
+            Rows.CLIENT,
             Rows.JSON_LINES),
     REBUILD_INDEX(
             "",

@@ -42,6 +42,9 @@ import org.jspecify.annotations.Nullable;
 record RestoreCommand(BackupConsole console) implements Command {
     @Override
     public int run(Arguments arguments) throws WrongUsageException, InterruptedException {
+        if (TopicRestoreCommand.isMeant(arguments)) {
+            return new TopicRestoreCommand(console).run(arguments);
+        }
         try {
             String named =
                     arguments.operands().isEmpty() ? null : arguments.operands().get(0);
@@ -64,12 +67,17 @@ record RestoreCommand(BackupConsole console) implements Command {
                 | StartRefusedException
                 | ConfigException
                 | IllegalArgumentException e) {
-            if (e instanceof UnreadableObjectException || e.getCause() instanceof UnreadableObjectException) {
-                console.note(
-                        "highwater backup verify names all that is lost, and says whether --skip-corrupt can restore the rest.");
-            }
-            return console.failure(e instanceof FileSystemException ? e.toString() : Reason.of(e));
+            return failure(console, e);
         }
+    }
+
+    /** Returns the exit code. */
+    static int failure(BackupConsole console, Exception e) {
+        if (e instanceof UnreadableObjectException || e.getCause() instanceof UnreadableObjectException) {
+            console.note(
+                    "highwater backup verify names all that is lost, and says whether --skip-corrupt can restore the rest.");
+        }
+        return console.failure(e instanceof FileSystemException ? e.toString() : Reason.of(e));
     }
 
     private int restore(

@@ -171,9 +171,13 @@ final class UsageRules {
         exclude(arguments, Option.FINISH, Option.SKIP_CORRUPT);
         checkBackupIds(arguments.operands());
         exclude(arguments, Option.FINISH, Option.BROKER_IDS, Option.TOPICS, Option.CLUSTER_ID, DRY_RUN);
-        if (arguments.has(Option.FINISH) ? arguments.voters() != null : arguments.asksCluster()) {
-            throw new WrongUsageException("restore fills the directories of a stopped node; only --finish takes a"
-                    + " running cluster, and it takes no controllers");
+        if (TopicRestoreCommand.isMeant(arguments)) {
+            var unused = TopicRestoreCommand.requestOf(arguments);
+        } else if (arguments.has(Option.AS) || arguments.has(Option.UNTIL) || arguments.has(Option.GROUPS)) {
+            throw new WrongUsageException("--as, --until and --groups need --topics and --bootstrap-server");
+        } else if (arguments.has(Option.FINISH) ? arguments.voters() != null : arguments.asksCluster()) {
+            throw new WrongUsageException(
+                    "a restore into a running cluster needs --topics or --finish, and takes no controllers");
         }
     }
 

@@ -145,7 +145,14 @@ class SpellingsTest {
         backup expire --keep 0                          | from 1 on
         restore --broker-ids x                          | takes node ids
         restore --finish --topics a                          | do not go together
-        restore --bootstrap-server h:1                          | only --finish takes
+        restore --bootstrap-server h:1                          | needs --topics or --finish
+        restore --topics a --as b              | need --topics and --bootstrap-server
+        restore --bootstrap-server h:1 --topics a,b --as c | needs a single topic
+        restore --bootstrap-server h:1 --topics a, | has an empty name
+        restore --bootstrap-server h:1 --topics a --as a/b | no valid name
+        restore --bootstrap-server h:1 --topics __consumer_offsets | is internal
+        restore --bootstrap-server h:1 --topics a --until 2026-12-29T14:00 | a time with its zone
+        restore --bootstrap-server h:1 --topics a --broker-ids 1 | takes no broker ids
         doctor --json                          | it is for verify, why, drain, balance, can-stop, backup, restore (see highwater doctor --help)
         drain 1 --dry-run=false                | --dry-run takes no value
         why group --url http://a:1             | why takes nothing, group NAME or topic NAME

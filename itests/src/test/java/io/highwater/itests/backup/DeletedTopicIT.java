@@ -1,137 +1,464 @@
 package io.highwater.itests.backup;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static io.highwater.itests.backup.BackupCommands.errorOf;
+import static io.highwater.itests.backup.BackupCommands.resultOf;
+import static io.highwater.itests.backup.DeletedTopics.CLICKS;
+import static io.highwater.itests.backup.DeletedTopics.ORDERS;
+import static io.highwater.itests.backup.DeletedTopics.PRICES;
+import static io.highwater.itests.backup.DeletedTopics.contentOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.highwater.broker.boot.Broker;
-import io.highwater.broker.boot.StopRequest;
 import io.highwater.broker.cli.CommandRun;
-import io.highwater.broker.config.BrokerConfig;
-import io.highwater.itests.manual.ManualPage;
 import io.highwater.itests.rig.Clients;
-import io.highwater.itests.rig.Ports;
+import io.highwater.itests.rig.ProcessCluster;
+import io.highwater.itests.rig.Program;
+import io.highwater.testkit.HeldRequests;
 import io.highwater.testkit.HighwaterTestCluster;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** Runs the settings, the restore and the script with which the manual gets a deleted topic back. */
+/** Deleted topics are restored into their own cluster of three brokers, and into a single broker of Kafka. */
 @Tag("long")
-class DeletedTopicIT extends WithBackupStore {
-    /** Of each transaction; more than the script reads at once. */
-    private static final int RECORDS = 12_000;
+class DeletedTopicIT {
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    @TempDir
+    static Path root;
+
+    private static HighwaterTestCluster cluster;
+    private static ProcessCluster kafka;
+    private static DeletedTopics deleted;
+
+    @BeforeAll
+    static void backUpAndDelete() throws Exception {
+        kafka = ProcessCluster.in(root.resolve("kafka"))
+                .nodes(1, Program.KAFKA)
+                .settings(
+                        "offsets.topic.replication.factor=1",
+                        "offsets.topic.num.partitions=1",
+                        "log.retention.ms=1",
+                        "log.retention.bytes=1",
+                        "log.retention.check.interval.ms=100",
+                        "log.initial.task.delay.ms=0",
+                        "log.cleaner.backoff.ms=100")
+                .build();
+        kafka.node(1).format();
+        kafka.start();
+        cluster = HighwaterTestCluster.builder()
+                .brokers(3)
+                .config("highwater.backup.store", "file:" + root.resolve("store"))
+                .config("log.initial.task.delay.ms", "3600000")
+                .config("log.retention.check.interval.ms", "3600000")
+                .config("log.cleaner.backoff.ms", "100")
+                .config("min.insync.replicas", "1")
+                .start();
+        deleted = new DeletedTopics(cluster);
+    }
+
+    @AfterEach
+    void endFaultsAndForgetLaterBackups() throws IOException {
+        cluster.endFaults();
+        try (Stream<Path> manifests = Files.list(root.resolve("store/backups"))) {
+            for (Path later :
+                    manifests.filter(each -> !each.endsWith(deleted.backupId)).toList()) {
+                Files.delete(later);
+            }
+        }
+    }
+
+    @AfterAll
+    static void stop() {
+        kafka.close();
+        cluster.close();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"HIGHWATER", "KAFKA"})
+    void recordsAndGroupsComeBackThroughAKillBesideOtherTraffic(Program program) throws Exception {
+        String servers = serversOf(program);
+        Admin admin = adminOf(program);
+        List<String> command =
+                words(program, "--topics orders,prices --groups " + String.join(",", deleted.groupOffsets.keySet()));
+        admin.createTopics(List.of(new NewTopic("traffic", 1, (short) 1)
+                        .configs(Map.of("retention.ms", "-1", "retention.bytes", "-1"))))
+                .all()
+                .get();
+        if (program == Program.KAFKA) { // which has not had the topics yet
+            resultOf(restore(program, "--topics orders,prices"));
+            admin.deleteTopics(List.of(ORDERS, PRICES)).all().get();
+            await().atMost(TIMEOUT)
+                    .until(() -> Collections.disjoint(admin.listTopics().names().get(), List.of(ORDERS, PRICES)));
+        }
+        AtomicBoolean isDone = new AtomicBoolean();
+        CompletableFuture<Integer> traffic = inBackground(() -> writeUntil(servers, isDone));
+        CommandRun again;
+        try {
+            killBeforeWrite(command, 5);
+            assertThat(Clients.readAll(servers, ORDERS)).isNotEmpty().hasSizeLessThan((int)
+                    deleted.recordsOf(ORDERS).count());
+            if (program == Program.HIGHWATER) {
+                BackupCommands.backUp(servers); // it has half of one topic, and lacks the other
+            }
+
+            again = BackupCommands.run(command);
+        } finally {
+            isDone.set(true);
+        }
+
+        assertThat(resultOf(again).getString("id")).isEqualTo(deleted.backupId);
+        assertThat(again.out()).contains("An earlier run has written");
+        for (String topic : List.of(ORDERS, PRICES)) {
+            assertRestored(program, topic, topic);
+            assertThat(contentOf(Clients.readCommitted(servers, topic).stream()))
+                    .isEqualTo(contentOf(deleted.recordsOf(topic)));
+            assertGroupsGoOn(program, topic);
+        }
+        int written = traffic.get();
+        assertThat(Clients.readAll(servers, "traffic")).isNotEmpty().hasSize(written);
+        int replicas = program == Program.KAFKA ? 1 : 2;
+        assertThat(Clients.described(admin, ORDERS))
+                .hasSize(3)
+                .allMatch(each -> each.replicas().size() == replicas);
+        awaitSettings(
+                program,
+                ORDERS,
+                Map.of(
+                        "max.message.bytes",
+                        "2000",
+                        "min.insync.replicas",
+                        "" + replicas,
+                        "retention.ms",
+                        "-1",
+                        "retention.bytes",
+                        "-1"));
+        assertThat(again.out())
+                .contains("--topic orders --add-config retention.ms=60000 --delete-config retention.bytes");
+        assertThat(resultOf(BackupCommands.run(command))).isEqualTo(resultOf(again));
+        assertRestored(program, PRICES, PRICES);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"HIGHWATER", "KAFKA"})
+    void noSettingRefusesChangesOrDeletesARecordOfAnyCodec(Program program) {
+        resultOf(restore(program, "--topics stamped," + String.join(",", DeletedTopics.STRICT_SETTINGS.keySet())));
+
+        assertRestored(program, DeletedTopics.STAMPED, DeletedTopics.STAMPED);
+        DeletedTopics.STRICT_SETTINGS.forEach((name, value) -> {
+            assertRestored(program, name, name);
+            Map<String, String> wanted = new HashMap<>(Map.of(name, value, "segment.ms", "" + Long.MAX_VALUE));
+            wanted.putAll(value.equals("compact") ? Map.of() : Map.of("retention.ms", "-1", "retention.bytes", "-1"));
+            awaitSettings(program, name, wanted);
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"HIGHWATER", "KAFKA"})
+    void aTopicThatExistsIsUsedOnlyIfItIsNewAndNotWider(Program program) throws Exception {
+        Map<String, String> own =
+                Map.of("message.timestamp.type", "LogAppendTime", "retention.ms", "-1", "retention.bytes", "-1");
+        for (int partitions : List.of(1, 3, 4)) {
+            for (String state : List.of("new", "written", "emptied")) {
+                String name = state + partitions;
+                adminOf(program)
+                        .createTopics(List.of(new NewTopic(name, partitions, (short) 1).configs(own)))
+                        .all()
+                        .get();
+                awaitSettings(program, name, own);
+                if (!state.equals("new")) {
+                    Clients.write(
+                            serversOf(program),
+                            List.of(new ProducerRecord<>(name, partitions - 1, "other", "record")),
+                            Map.of());
+                }
+                if (state.equals("emptied")) {
+                    adminOf(program)
+                            .deleteRecords(
+                                    Map.of(new TopicPartition(name, partitions - 1), RecordsToDelete.beforeOffset(1)))
+                            .all()
+                            .get();
+                }
+
+                CommandRun run = restore(program, deleted.backupId + " --topics orders --as " + name);
+
+                if (partitions <= 3 && state.equals("new")) {
+                    resultOf(run);
+                    assertRestored(program, ORDERS, name);
+                } else {
+                    assertThat(errorOf(run)).contains(partitions > 3 ? "has 4 partitions" : "other records");
+                    awaitSettings(program, name, own);
+                }
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"HIGHWATER", "KAFKA"})
+    void twoRunsAtOnceWriteEachRecordOnce(Program program) throws Exception {
+        CompletableFuture<CommandRun> other = inBackground(() -> restore(program, "--topics clicks --as twice"));
+
+        resultOf(restore(program, "--topics clicks --as twice"));
+
+        resultOf(other.get());
+        assertRestored(program, CLICKS, "twice");
+    }
+
+    enum Meanwhile {
+        ANOTHER_RUN_OVERTAKES,
+        THE_LEADER_MOVES,
+        THE_LEADER_RESTARTS,
+        A_RESPONSE_IS_LOST,
+        A_CLIENT_WRITES
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aWriteOnItsWayMakesNoDuplicate(Meanwhile event) throws Exception {
+        String name = event.name();
+        String options = "--topics clicks --as " + name;
+        HeldRequests held = cluster.requests("PRODUCE").onTopic(name).nth(3).hold();
+        CompletableFuture<CommandRun> run = inBackground(() -> restore(Program.HIGHWATER, options));
+        held.await(1);
+
+        switch (event) {
+            case ANOTHER_RUN_OVERTAKES -> resultOf(restore(Program.HIGHWATER, options));
+            case THE_LEADER_MOVES -> cluster.moveLeader(name, 0);
+            case THE_LEADER_RESTARTS -> cluster.leaderOf(name, 0).restart();
+            case A_RESPONSE_IS_LOST ->
+                cluster.requests("PRODUCE").onTopic(name).first(1).loseResponse();
+            case A_CLIENT_WRITES -> Clients.writeNumbered(cluster.bootstrapServers(), name, 0, 1, Map.of());
+        }
+        held.close();
+
+        if (event == Meanwhile.A_CLIENT_WRITES) {
+            assertThat(errorOf(run.get())).contains("another client writes");
+            assertThat(errorOf(restore(Program.HIGHWATER, options))).contains("other records");
+        } else {
+            resultOf(run.get());
+            assertRestored(Program.HIGHWATER, CLICKS, name);
+        }
+    }
 
     @Test
-    void itsCommittedRecordsComeBackInTheirPartitions() throws Exception {
-        assumeTrue(python("import confluent_kafka") == 0, "python3 with confluent-kafka is not installed");
-        try (HighwaterTestCluster cluster = cluster(1).start()) {
-            String servers = cluster.bootstrapServers();
-            createAnew(cluster);
-            write(servers);
-            await().until(() -> recordsOf(servers).size() == RECORDS);
-            List<String> before = recordsOf(servers);
-            String id = backUp(cluster).getString("id");
-            createAnew(cluster);
+    void aClusterThatFailsEndsItAfterTheWait() {
+        cluster.requests("PRODUCE").onTopic("failing").fail("NOT_ENOUGH_REPLICAS");
 
-            List<Integer> ports = Ports.free(2);
-            Broker scratch = Broker.start(restoreScratchNode(id, ports), "a test", new StopRequest());
-            try {
-                int exitCode = python(
-                        block("python").replace("19092", "" + ports.get(0)).replace("node1:9092", servers));
-                assertThat(exitCode)
-                        .as(Files.readString(root.resolve("output")))
-                        .isZero();
-            } finally {
-                scratch.kill();
+        CommandRun run = restore(Program.HIGHWATER, "--topics clicks --as failing --wait 0");
+
+        assertThat(errorOf(run)).contains("cannot write to failing-0", "--wait has ended");
+        assertThat(run.err()).contains("failing is not complete", deleted.backupId);
+    }
+
+    @Test
+    void untilLeavesOutLaterRecordsAndNoOtherChoiceContinuesIt() throws Exception {
+        long untilMs = DeletedTopics.OLD_MS + 98;
+
+        resultOf(restore(
+                Program.HIGHWATER,
+                "--topics clicks --as early --groups at-306 --until " + Instant.ofEpochMilli(untilMs)));
+
+        assertThat(errorOf(restore(Program.HIGHWATER, "--topics clicks --as early")))
+                .contains("repeat its backup id and options");
+        assertThat(contentOf(Clients.readAll(cluster.bootstrapServers(), "early").stream()))
+                .hasSize(99)
+                .isEqualTo(contentOf(deleted.recordsOf(CLICKS).filter(each -> each.timestamp() <= untilMs)));
+        assertThat(committed(Program.HIGHWATER, "at-306", "early").offset()).isEqualTo(99);
+    }
+
+    @Test
+    void aDryRunAndMistakesCreateNothing() throws Exception {
+        String options = "--topics clicks --as never";
+        assertThat(resultOf(restore(Program.HIGHWATER, options + " --dry-run")).fieldNames())
+                .containsExactly("plan");
+        assertThat(errorOf(restore(Program.HIGHWATER, options + " --groups typo")))
+                .contains("no committed offset", "typo");
+        assertThat(errorOf(restore(Program.HIGHWATER, "--topics never"))).contains("no backup has never");
+        assertThat(errorOf(restore(Program.HIGHWATER, options + " 20200101T000000Z-1a2b3c4d")))
+                .contains("has no backup");
+        for (int i = 0; i < 2; i++) {
+            cluster.createTopic("reused", 1);
+            BackupCommands.backUp(cluster.bootstrapServers());
+            CommandRun overItself = restore(Program.HIGHWATER, "--topics reused --dry-run");
+            assertThat(overItself.out()).contains(i == 0 ? "from before a deletion" : "reused exists");
+            Clients.admin(cluster).deleteTopics(List.of("reused")).all().get();
+        }
+        assertThat(errorOf(restore(Program.HIGHWATER, "--topics reused --as never")))
+                .contains("different topics named reused");
+        cluster.createTopic("busy", 1);
+        try (KafkaConsumer<String, String> member =
+                Clients.consumer(cluster.bootstrapServers(), Map.of("group.id", "at-0"))) {
+            member.subscribe(List.of("busy"));
+            await().atMost(TIMEOUT)
+                    .until(() -> member.poll(Duration.ofMillis(50)).isEmpty()
+                            && !member.assignment().isEmpty());
+            assertThat(errorOf(restore(Program.HIGHWATER, options + " --groups at-0")))
+                    .contains("at-0 has members");
+        }
+
+        assertThat(Clients.admin(cluster).listTopics().names().get()).doesNotContain("never");
+    }
+
+    @Test
+    void aCorruptPieceIsRefusedBeforeAnyChangeOrSkipped() throws Exception {
+        String servers = cluster.bootstrapServers();
+        cluster.createTopic("frail", 1);
+        for (String value : List.of("whole", "to be altered")) {
+            Clients.write(servers, List.of(new ProducerRecord<>("frail", value)), Map.of());
+            BackupCommands.backUp(servers);
+        }
+        try (Stream<Path> files = Files.walk(root.resolve("store"))) {
+            for (Path file :
+                    files.filter(each -> each.toString().endsWith(".log")).toList()) {
+                Files.writeString(
+                        file,
+                        Files.readString(file, StandardCharsets.ISO_8859_1).replace("to be altered", "TO BE ALTERED"),
+                        StandardCharsets.ISO_8859_1);
             }
+        }
+        assertThat(errorOf(restore(Program.HIGHWATER, "--topics frail --as rest")))
+                .contains("another checksum");
+        assertThat(Clients.admin(cluster).listTopics().names().get()).doesNotContain("rest");
 
-            await().untilAsserted(() -> assertThat(recordsOf(servers)).isEqualTo(before));
+        CommandRun run = restore(Program.HIGHWATER, "--topics frail --as rest --skip-corrupt");
+
+        assertThat(resultOf(run).getJsonArray("lost")).hasSize(1);
+        assertThat(run.out()).contains("frail-0, offsets 1 to 1");
+        assertThat(Clients.readValues(servers, "rest")).containsExactly("whole");
+    }
+
+    /** SIGKILL, for a process of its own. */
+    private static void killBeforeWrite(List<String> words, int number) throws Exception {
+        Path output = root.resolve("killed.log");
+        try (SteppedCommand command = new SteppedCommand(
+                words, Map.of("io.highwater.broker.cli.restore.TargetPartition", Set.of("write")), output)) {
+            for (int i = 0; i < number; i++) {
+                assertThat(command.step()).as("%s", Files.readString(output)).isTrue();
+            }
         }
     }
 
-    private BrokerConfig restoreScratchNode(String id, List<Integer> ports) throws IOException {
-        Path file = Files.writeString(
-                root.resolve("scratch.properties"),
-                block("properties")
-                        .replace("19092", "" + ports.get(0))
-                        .replace("19093", "" + ports.get(1))
-                        .replace("/var/tmp/scratch", root.resolve("scratch").toString())
-                        .replaceAll("s3://.*", "file:" + root.resolve("store")));
-        String command = block("bash")
-                .replaceAll("(?s)highwater restore \\S+(.*?)\n.*", "restore " + id + "$1")
-                .replace("scratch.properties", file.toString());
-        CommandRun restore = CommandRun.of(command.split(" "));
-        assertThat(restore.out()).as("%s", restore).contains("orders had 3 partitions");
-        return BrokerConfig.load(file, Map.of());
-    }
-
-    private static void createAnew(HighwaterTestCluster cluster) throws Exception {
-        Clients.admin(cluster).deleteTopics(List.of("orders")).all().get();
-        cluster.awaitSameMetadata();
-        cluster.createTopic("orders", 3);
-    }
-
-    /** With tombstones, and records without a key. The last partition stays empty; the others end with an abort. */
-    private static void write(String servers) {
-        long now = System.currentTimeMillis();
-        try (KafkaProducer<String, String> producer = Clients.producer(servers, Map.of("transactional.id", "shop"))) {
-            producer.initTransactions();
-            for (boolean commits : List.of(true, false)) {
-                producer.beginTransaction();
-                for (int i = 0; i < RECORDS; i++) {
-                    ProducerRecord<String, String> record = new ProducerRecord<>(
-                            "orders", i % 2, now - i, i % 5 == 0 ? null : "k" + i, i % 7 == 0 ? null : "v" + i);
-                    record.headers().add("commits", Boolean.toString(commits).getBytes(UTF_8));
-                    var unused = producer.send(record);
-                }
-                producer.flush();
-                if (commits) {
-                    producer.commitTransaction();
-                } else {
-                    producer.abortTransaction();
-                }
+    private static int writeUntil(String servers, AtomicBoolean isDone) {
+        int count = 0;
+        try (KafkaProducer<String, String> producer = Clients.producer(servers, Map.of("linger.ms", "20"))) {
+            while (!isDone.get()) {
+                producer.send(new ProducerRecord<>("traffic", "" + count++)).get();
             }
+        } catch (ExecutionException | InterruptedException e) {
+            throw new AssertionError(e);
+        }
+        return count;
+    }
+
+    private static void assertRestored(Program program, String topic, String name) {
+        assertThat(contentOf(Clients.readAll(serversOf(program), name).stream()))
+                .as(name)
+                .isNotEmpty()
+                .isEqualTo(contentOf(deleted.recordsOf(topic)));
+    }
+
+    private static void assertGroupsGoOn(Program program, String topic) throws Exception {
+        var restored = Clients.readCommitted(serversOf(program), topic).stream()
+                .filter(each -> each.partition() == 0)
+                .toList();
+        for (var group : deleted.groupOffsets.entrySet()) {
+            OffsetAndMetadata now = committed(program, group.getKey(), topic);
+            assertThat(now.metadata()).isEqualTo("was " + group.getValue());
+            assertThat(now.offset()).isBetween(0L, (long) restored.size());
+            assertThat(contentOf(restored.stream().filter(each -> each.offset() >= now.offset())))
+                    .as("what %s has yet to read of %s", group.getKey(), topic)
+                    .isEqualTo(contentOf(deleted.recordsOf(topic)
+                            .filter(each -> each.partition() == 0 && each.offset() >= group.getValue())));
         }
     }
 
-    /** By partition, and in the order of each. */
-    private static List<String> recordsOf(String servers) {
-        return Clients.readCommitted(servers, "orders").stream()
-                .sorted((one, other) -> Integer.compare(one.partition(), other.partition()))
-                .map(each -> "%d %d %s=%s %s"
-                        .formatted(each.partition(), each.timestamp(), each.key(), each.value(), each.headers()))
+    private static OffsetAndMetadata committed(Program program, String group, String topic) throws Exception {
+        return Objects.requireNonNull(adminOf(program)
+                .listConsumerGroupOffsets(group)
+                .partitionsToOffsetAndMetadata()
+                .get()
+                .get(new TopicPartition(topic, 0)));
+    }
+
+    private static void awaitSettings(Program program, String topic, Map<String, String> wanted) {
+        List<ConfigResource> resources = List.of(new ConfigResource(ConfigResource.Type.TOPIC, topic));
+        await().atMost(TIMEOUT)
+                .pollDelay(Duration.ZERO)
+                .ignoreException(ExecutionException.class)
+                .untilAsserted(() -> {
+                    Config config = adminOf(program)
+                            .describeConfigs(resources)
+                            .all()
+                            .get()
+                            .values()
+                            .iterator()
+                            .next();
+                    assertThat(config.entries().stream()
+                                    .filter(entry -> entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG)
+                                    .collect(Collectors.toMap(ConfigEntry::name, ConfigEntry::value)))
+                            .isEqualTo(wanted);
+                });
+    }
+
+    private static <T> CompletableFuture<T> inBackground(Supplier<T> task) {
+        return CompletableFuture.supplyAsync(task, run -> new Thread(run).start());
+    }
+
+    private static CommandRun restore(Program program, String options) {
+        return BackupCommands.run(words(program, options));
+    }
+
+    private static List<String> words(Program program, String options) {
+        return Stream.concat(
+                        Stream.of(
+                                "restore",
+                                "--bootstrap-server",
+                                serversOf(program),
+                                "--set",
+                                "highwater.backup.store=file:" + root.resolve("store")),
+                        Stream.of(options.split(" ")))
                 .toList();
     }
 
-    private static String block(String language) {
-        return ManualPage.of("docs/operate/backup.md").blocks().stream()
-                .filter(block -> block.section().equals("Get a deleted topic back")
-                        && block.language().equals(language))
-                .findFirst()
-                .orElseThrow()
-                .text();
+    private static String serversOf(Program program) {
+        return program == Program.KAFKA ? kafka.servers() : cluster.bootstrapServers();
     }
 
-    /** Returns the exit code, which is not 0 if there is no Python. */
-    private int python(String script) throws IOException, InterruptedException {
-        Process process = new ProcessBuilder("env", "python3", "-c", script)
-                .redirectErrorStream(true)
-                .redirectOutput(root.resolve("output").toFile())
-                .start();
-        try {
-            assertThat(process.waitFor(60, TimeUnit.SECONDS)).as("it ends").isTrue();
-            return process.exitValue();
-        } finally {
-            process.destroyForcibly();
-        }
+    private static Admin adminOf(Program program) {
+        return program == Program.KAFKA ? kafka.admin() : Clients.admin(cluster);
     }
 }

@@ -29,8 +29,8 @@ class ManualCommandsIT {
     private static final String BACKUP_ID = "20261229T231500Z-1a2b3c4d";
     private static final String CLUSTER = "--bootstrap-server node1:9092";
 
-    /** The first needs a dynamic quorum, and the second a bucket. */
-    private static final Set<String> NOT_RUN = Set.of("Add or remove a controller", "Get a deleted topic back");
+    /** It needs a dynamic quorum. */
+    private static final Set<String> NOT_RUN = Set.of("Add or remove a controller");
 
     @TempDir
     Path home;
@@ -133,6 +133,11 @@ class ManualCommandsIT {
         nodes.values().forEach(node -> node.awaitLine("serves after"));
         assertThat(onNode(1, next("Restore a cluster").replace(BACKUP_ID, backup)))
                 .contains("settings back: 1");
+
+        onNode(1, "kafka-topics.sh " + CLUSTER + " --delete --topic orders");
+        assertThat(onNode(1, next("Get a deleted topic back")))
+                .contains("orders is restored", "billing is moved", "--delete-config retention.ms,retention.bytes");
+        onNode(1, next("Get a deleted topic back"));
 
         List.of(1, 2, 3).forEach(this::stop);
         onNode(1, next("Copy a stopped cluster"));

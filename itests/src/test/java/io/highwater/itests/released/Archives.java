@@ -10,7 +10,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
 /** Data directories as zip files. Files keep the time of their last change, which retention and compaction read. */
-final class Archives {
+public final class Archives {
     private Archives() {}
 
     static void pack(Path directory, Path archive) throws IOException {
@@ -24,7 +24,7 @@ final class Archives {
         }
     }
 
-    static void unpack(Path archive, Path directory) throws IOException {
+    public static void unpack(Path archive, Path directory) throws IOException {
         try (FileSystem zip = FileSystems.newFileSystem(archive);
                 Stream<Path> files = Files.walk(zip.getPath("/"))) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {

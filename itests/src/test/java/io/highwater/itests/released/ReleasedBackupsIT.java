@@ -7,6 +7,7 @@ import io.highwater.controlplane.format.RestoredCluster;
 import io.highwater.itests.backup.BackupCommands;
 import io.highwater.itests.rig.Clients;
 import io.highwater.itests.rig.NodeProcess;
+import io.highwater.testkit.HighwaterTestCluster;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,6 +16,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -82,6 +85,38 @@ class ReleasedBackupsIT {
 
     @ParameterizedTest
     @MethodSource("releases")
+    void itsTopicsRestoreIntoARunningCluster(Release release) throws Exception {
+        unpackStore(release, StoredBackups.STORE);
+        List<String> content = Files.readAllLines(release.file(StoredBackups.CONTENT));
+        try (HighwaterTestCluster cluster =
+                HighwaterTestCluster.builder().brokers(1).start()) {
+            String address = cluster.bootstrapServers();
+
+            succeeded(onStore(
+                    "restore",
+                    "--bootstrap-server",
+                    address,
+                    "--topics",
+                    "orders,transfers,prices," + QueueAndTier.TIERED,
+                    "--groups",
+                    "tellers"));
+
+            for (String topic : List.of("orders", QueueAndTier.TIERED)) {
+                assertThat(withoutOffsets(address, topic))
+                        .containsExactlyInAnyOrderElementsOf(withoutOffsets(content, "record " + topic));
+            }
+            assertThat(withoutOffsets(address, "transfers")).isEqualTo(withoutOffsets(content, "committed transfers"));
+            assertThat(withoutOffsets(address, "prices")).containsAll(withoutOffsets(content, "newest prices"));
+            assertThat(Clients.admin(cluster)
+                            .listConsumerGroupOffsets("tellers")
+                            .partitionsToOffsetAndMetadata()
+                            .get())
+                    .isEqualTo(Map.of(new TopicPartition("orders", 0), new OffsetAndMetadata(3, "at-3")));
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("releases")
     void anUpgradedClusterKnowsItsStoreAndContinuesItsBackups(Release release) throws Exception {
         try (BuildCluster cluster = StoredBackups.cluster(Build.current(), scratch, "original")) {
             Archives.unpack(
@@ -125,6 +160,21 @@ class ReleasedBackupsIT {
         assertThat(wholeBackups()).containsExactly(ids.get(0), ids.get(1), ids.get(3));
         succeeded(onStore("backup", "expire", ids.get(0), "--keep", "1"));
         assertThat(wholeBackups()).containsExactly(ids.get(1), ids.get(3));
+    }
+
+    /** The partition, timestamp, key and value of each record. */
+    private static List<String> withoutOffsets(String address, String topic) {
+        return Clients.readAll(address, topic).stream()
+                .map(each -> each.partition() + " " + each.timestamp() + " " + each.key() + " " + each.value())
+                .toList();
+    }
+
+    /** The same from lines of {@link StoredContent}. */
+    private static List<String> withoutOffsets(List<String> content, String prefix) {
+        return content.stream()
+                .filter(line -> line.startsWith(prefix))
+                .map(line -> line.replaceAll(prefix + " (\\d+) \\d+ \\d+ (.*) \\S+", "$1 $2"))
+                .toList();
     }
 
     /** Returns the ids, oldest first. */

@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.highwater.broker.cli.CommandRun;
 import io.highwater.broker.security.TestCertificate;
 import io.highwater.broker.security.TestCertificates;
+import io.highwater.itests.released.Archives;
 import io.highwater.itests.rig.KafkaReference;
 import io.highwater.itests.rig.Program;
 import io.highwater.itests.security.Access.Result;
 import java.io.File;
+import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
@@ -19,6 +22,7 @@ import java.util.List;
 import java.util.Properties;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
@@ -26,6 +30,7 @@ import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.resource.PatternType;
@@ -111,6 +116,45 @@ class SecurityMatrixIT {
         assumeTrue(Kcat.isInstalled() && Kcat.hasRightScram(), "kcat with librdkafka 2.6.1 or later is not installed");
 
         assertKcat(access -> access.mechanism().startsWith("SCRAM"));
+    }
+
+    @Test
+    void aRestoreOfTopicsNeedsTheRightsThatTheManualNames() throws Exception {
+        Path store = directory.resolve("store");
+        Archives.unpack(Path.of("src/test/resources/released/022e30eb/backups.zip"), store);
+        List<AclBinding> rights =
+                new ArrayList<>(List.of(allow("User:alice", ResourceType.GROUP, "tellers", AclOperation.READ)));
+        Stream.of(AclOperation.CREATE, AclOperation.READ, AclOperation.WRITE, AclOperation.ALTER_CONFIGS)
+                .forEach(operation -> rights.add(allow("User:alice", ResourceType.TOPIC, "copy", operation)));
+        cluster.admin().createAcls(rights).all().get();
+        await().until(() -> cluster.admin()
+                .describeAcls(AclBindingFilter.ANY)
+                .values()
+                .get()
+                .containsAll(rights));
+
+        assertThat(restoreAs("bob", store).err()).contains("cannot describe copy", "authorization failed");
+        assertThat(restoreAs("alice", store).out()).contains("tellers is moved");
+        assertThat(restoreAs("alice", store).out()).contains("An earlier run", "tellers is moved");
+    }
+
+    private static CommandRun restoreAs(String user, Path store) throws IOException {
+        Properties settings = new Properties();
+        settings.putAll(
+                new Access("SASL_SSL", "SCRAM-SHA-512", user, accesses.get(0).certificate(), Result.ALLOWED)
+                        .javaSettings());
+        settings.put("bootstrap.servers", cluster.servers("SASL_SSL"));
+        Path file = directory.resolve(user + ".properties");
+        try (OutputStream out = Files.newOutputStream(file)) {
+            settings.store(out, null);
+        }
+        return CommandRun.of(
+                "restore",
+                "--topics=orders",
+                "--as=copy",
+                "--groups=tellers",
+                "--command-config=" + file,
+                "--set=highwater.backup.store=file:" + store);
     }
 
     private static void assertKcat(Predicate<Access> which) {

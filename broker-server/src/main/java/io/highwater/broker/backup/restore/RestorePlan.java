@@ -101,11 +101,17 @@ public final class RestorePlan {
                 : List.of();
     }
 
-    private RestoredCluster.Topic restored(Topic topic) {
+    /** Those with which a topic comes back. */
+    public static Map<String, String> settingsOf(Topic topic) {
         Map<String, String> settings = new HashMap<>(topic.settings());
         settings.keySet().removeAll(NAMING_BROKERS);
         settings.remove(TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG);
         suspendedRetention(topic).forEach(name -> settings.put(name, UNLIMITED));
+        return settings;
+    }
+
+    private RestoredCluster.Topic restored(Topic topic) {
+        Map<String, String> settings = settingsOf(topic);
         List<RestoredCluster.Partition> partitions = new ArrayList<>();
         for (BackupCatalog.Partition old : topic.partitions()) {
             partitions.add(

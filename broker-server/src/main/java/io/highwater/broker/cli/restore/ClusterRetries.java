@@ -1,0 +1,48 @@
+package io.highwater.broker.cli.restore;
+
+import io.highwater.broker.boot.Reason;
+import io.highwater.broker.cli.backup.BackupConsole;
+import io.highwater.broker.time.Clock;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.utils.internals.ExponentialBackoff;
+
+/** Repeats a call to the cluster while it fails for a reason that can pass. Any thread. */
+record ClusterRetries(Duration maxWait, BackupConsole console) {
+    private static final ExponentialBackoff BACKOFF = new ExponentialBackoff(20, 2, 1_000, 0.2);
+
+    /** The first few are usual, as for a new topic, so they are silent and take place even without a wait. */
+    private static final int USUAL_RETRIES = 6;
+
+    /** An {@link IOException} and Kafka's retriable exceptions can pass. */
+    interface Attempt<T> {
+        T run() throws IOException, ExecutionException, InterruptedException;
+    }
+
+    /** @param what follows "cannot" in a message */
+    <T> T call(String what, Attempt<T> attempt) throws IOException, InterruptedException {
+        long deadlineMs = Clock.SYSTEM.monotonicMs() + maxWait.toMillis();
+        for (int retries = 0; ; retries++) {
+            try {
+                return attempt.run();
+            } catch (IOException | ExecutionException | KafkaException e) {
+                Throwable cause = Errors.maybeUnwrapException(e);
+                String message = "cannot " + what + ": " + Reason.of(cause);
+                if (!(cause instanceof IOException || cause instanceof RetriableException)) {
+                    throw new IOException(message, cause);
+                }
+                if (retries >= USUAL_RETRIES && Clock.SYSTEM.monotonicMs() >= deadlineMs) {
+                    throw new IOException(message + " (--wait has ended)", cause);
+                }
+                if (retries == USUAL_RETRIES) {
+                    console.note("Trying again: " + message);
+                }
+                Thread.sleep(BACKOFF.backoff(retries));
+            }
+        }
+    }
+}

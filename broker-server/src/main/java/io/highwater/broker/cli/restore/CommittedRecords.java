@@ -1,0 +1,122 @@
+package io.highwater.broker.cli.restore;
+
+import io.highwater.broker.backup.store.Extent;
+import io.highwater.broker.backup.store.LogIndex;
+import io.highwater.broker.backup.store.LostRange;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.record.internal.CompressionType;
+import org.apache.kafka.common.record.internal.ControlRecordType;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.utils.internals.BufferSupplier;
+import org.apache.kafka.common.utils.internals.CloseableIterator;
+
+/**
+ * The committed records of one log in a backup. The outcome of a transaction stands behind its records, so {@link
+ * #check} reads the log first, and keeps one bit for each transaction. For one thread at a time.
+ */
+final class CommittedRecords {
+    private static final int NO_TRANSACTION = -1;
+
+    private final LogIndex.Log log;
+    private final List<LostRange> lost;
+    private final long untilMs;
+
+    /** By the number of each transaction, in the order in which they begin. */
+    private final BitSet committed = new BitSet();
+
+    interface PieceReader {
+        /** The checked bytes, valid until the next call. */
+        ByteBuffer read(Extent piece) throws IOException;
+    }
+
+    interface RecordVisitor {
+        void visit(Record record, CompressionType codec) throws IOException, InterruptedException;
+    }
+
+    private interface BatchVisitor {
+        void visit(RecordBatch batch, int transaction) throws IOException, InterruptedException;
+    }
+
+    /** @param untilMs the latest time of a transaction's commit, and the latest timestamp of any other record */
+    CommittedRecords(LogIndex.Log log, List<LostRange> lost, long untilMs) {
+        this.lost = lost;
+        this.log = log;
+        this.untilMs = untilMs;
+    }
+
+    /** Finds the committed transactions. Fails if a piece is corrupt, and not known to be lost. */
+    void check(PieceReader store) throws IOException, InterruptedException {
+        walk(store, (batch, transaction) -> {
+            if (batch.isControlBatch() && transaction != NO_TRANSACTION && batch.maxTimestamp() <= untilMs) {
+                for (Record marker : batch) {
+                    committed.set(transaction, ControlRecordType.parse(marker.key()) == ControlRecordType.COMMIT);
+                }
+            }
+        });
+    }
+
+    /** After {@link #check}. */
+    void forEach(PieceReader store, RecordVisitor visitor) throws IOException, InterruptedException {
+        try (BufferSupplier buffers = BufferSupplier.create()) {
+            walk(store, (batch, transaction) -> {
+                if (batch.isControlBatch() || (transaction != NO_TRANSACTION && !committed.get(transaction))) {
+                    return;
+                }
+                try (CloseableIterator<Record> records = onHeap(batch).streamingIterator(buffers)) {
+                    while (records.hasNext()) {
+                        Record record = records.next();
+                        if (record.offset() >= log.startOffset()
+                                && (transaction != NO_TRANSACTION || record.timestamp() <= untilMs)) {
+                            visitor.visit(record, batch.compressionType());
+                        }
+                    }
+                }
+            });
+        }
+    }
+
+    LogIndex.Log log() {
+        return log;
+    }
+
+    List<LostRange> lost() {
+        return lost;
+    }
+
+    private void walk(PieceReader store, BatchVisitor visitor) throws IOException, InterruptedException {
+        Map<Long, Integer> openByProducer = new HashMap<>();
+        int begun = 0;
+        for (LogIndex.Piece piece : log.pieces()) {
+            if (lost.stream().anyMatch(range -> range.covers(piece))) {
+                openByProducer.clear(); // the piece may have had their abort markers
+                continue;
+            }
+            for (RecordBatch batch :
+                    MemoryRecords.readableRecords(store.read(piece.bytes())).batches()) {
+                Integer transaction = batch.isTransactional() ? openByProducer.get(batch.producerId()) : null;
+                if (batch.isControlBatch()) {
+                    openByProducer.remove(batch.producerId());
+                } else if (batch.isTransactional() && transaction == null) {
+                    transaction = begun;
+                    begun = Math.incrementExact(begun);
+                    openByProducer.put(batch.producerId(), transaction);
+                }
+                visitor.visit(batch, transaction == null ? NO_TRANSACTION : transaction);
+            }
+        }
+    }
+
+    /** Kafka's builder copies a value from a direct buffer byte by byte. */
+    private static RecordBatch onHeap(RecordBatch batch) {
+        ByteBuffer copy = ByteBuffer.allocate(batch.sizeInBytes());
+        batch.writeTo(copy);
+        return MemoryRecords.readableRecords(copy.flip()).firstBatch();
+    }
+}
