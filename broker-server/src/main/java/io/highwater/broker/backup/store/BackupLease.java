@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** An object beside a backup's manifest that keeps it from expiring while a command reads it. */
 public final class BackupLease implements AutoCloseable {
     /** A command that is killed cannot return its lease. */
-    private static final Duration LIMIT = Duration.ofHours(48);
+    private static final Duration LIMIT = Duration.ofDays(2);
 
     private static final Pattern NAME = Pattern.compile("[^.]+\\.in-use-until-(\\d{1,12})\\.[0-9a-f]{8}");
 

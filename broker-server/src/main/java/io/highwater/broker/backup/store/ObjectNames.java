@@ -26,16 +26,6 @@ public final class ObjectNames {
         return prefix + "." + number + ".log";
     }
 
-    /** Whether the store had it. */
-    public boolean contains(String name) {
-        Matcher parts = NUMBERED.matcher(name);
-        if (!parts.matches()) {
-            return others.contains(name);
-        }
-        BitSet numbers = numbersByPrefix.get(parts.group(1));
-        return numbers != null && numbers.get(Integer.parseInt(parts.group(2)));
-    }
-
     /** Whether the store had these batches: their object is neither missing, nor too short, nor archived. */
     public boolean has(Extent batches) {
         Matcher parts = NUMBERED.matcher(batches.object());
