@@ -122,8 +122,13 @@ class ManualCommandsIT {
         awaitHealthy("highwater why " + CLUSTER);
         onNode(1, next("A disk is full"));
 
+        onNode(
+                1,
+                "kafka-consumer-groups.sh " + CLUSTER
+                        + " --group billing --topic orders --reset-offsets --to-earliest --execute");
         String backup = onNode(1, next("Back up")).replaceAll("(?s).*The backup (\\S+) is complete.*", "$1");
-        assertThat(onNode(1, next("List, verify and expire"))).contains(backup + " is whole");
+        assertThat(onNode(1, next("List, verify and expire").replace(BACKUP_ID, backup + " --dry-run")))
+                .contains(backup + " is whole");
         List.of(1, 2, 3).forEach(this::stop);
         String restore = next("Restore a cluster").replace(BACKUP_ID, backup);
         for (int id = 1; id <= 3; id++) {
