@@ -11,12 +11,18 @@ import io.highwater.testkit.HighwaterTestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsOptions;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -51,6 +57,58 @@ class CorruptBackupIT extends WithBackupStore {
         assertLoss(last, objectOf(ids.get(1), ".log"), "offsets 2 to 3, and from offset 0 on", "1 plain", "4 second");
         assertLoss(last, objectOf(last, ".log"), "offsets 4 to 5, and from offset 3 on", "1 plain");
         assertLoss(last, objectOf(last, ".index"), "all offsets.");
+    }
+
+    /** A coordinator refuses the deletion of a group whose member has not left. */
+    @Test
+    void groupsLoadAlthoughTheLeavingOfAMemberIsLost() throws Exception {
+        Map<TopicPartition, OffsetAndMetadata> offsets =
+                Map.of(new TopicPartition("orders", 0), new OffsetAndMetadata(1));
+        String lost;
+        String last;
+        try (HighwaterTestCluster cluster =
+                cluster(1).config("offsets.topic.num.partitions", "1").start()) {
+            try (KafkaConsumer<String, String> member = Clients.consumer(
+                    cluster.bootstrapServers(), Map.of("group.id", "deleted", "group.protocol", "consumer"))) {
+                member.subscribe(List.of("orders"));
+                Awaitility.await()
+                        .pollInSameThread()
+                        .atMost(Duration.ofMinutes(1))
+                        .until(() -> {
+                            member.poll(Duration.ofMillis(100));
+                            return !member.assignment().isEmpty();
+                        });
+                member.commitSync(offsets);
+                backUp(cluster);
+            }
+            lost = backUp(cluster).getString("id");
+            Clients.admin(cluster)
+                    .deleteConsumerGroups(List.of("deleted"))
+                    .all()
+                    .get();
+            Clients.admin(cluster)
+                    .alterConsumerGroupOffsets("billing", offsets)
+                    .all()
+                    .get();
+            last = backUp(cluster).getString("id");
+        }
+        Files.delete(objectOf(lost, ".log"));
+
+        try (RestoredNodes nodes = newNode()) {
+            assertThat(restore(nodes, last, "--skip-corrupt").out()).contains("Lost: __consumer_offsets-0");
+            nodes.startHighwater();
+
+            assertThat(offsetsOf(nodes, "billing")).isEqualTo(offsets);
+            assertThat(offsetsOf(nodes, "deleted")).isEmpty();
+        }
+    }
+
+    private static Map<TopicPartition, OffsetAndMetadata> offsetsOf(RestoredNodes nodes, String group)
+            throws Exception {
+        return nodes.admin()
+                .listConsumerGroupOffsets(group, new ListConsumerGroupOffsetsOptions().timeoutMs(20_000))
+                .partitionsToOffsetAndMetadata()
+                .get();
     }
 
     enum Harm {

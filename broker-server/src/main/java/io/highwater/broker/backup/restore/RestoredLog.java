@@ -22,9 +22,14 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.EndTransactionMarker;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.MemoryRecordsBuilder;
+import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
 /**
@@ -34,6 +39,9 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 final class RestoredLog implements BackgroundTasks {
     /** Only open transactions stay. A log can have had millions of producers, and a start would keep each for a day. */
     private static final long PRODUCER_EXPIRATION_MS = 0;
+
+    /** In {@code __consumer_offsets}, the record types 0 and 1 are committed offsets, and 2 is a whole classic group. */
+    private static final short LAST_SELF_CONTAINED_TYPE = 2;
 
     private final Deque<Task> tasks = new ArrayDeque<>();
     private final LogIndex.Log stored;
@@ -78,14 +86,46 @@ final class RestoredLog implements BackgroundTasks {
         int position = 0;
         for (RecordBatch batch :
                 MemoryRecords.readableRecords(batches.duplicate()).batches()) {
-            if (lost.stream().anyMatch(range -> range.leavesInDoubt(batch))) {
+            boolean followsLostGroups = lost.stream().anyMatch(range -> followsLostGroups(batch, range));
+            if (followsLostGroups || lost.stream().anyMatch(range -> range.leavesInDoubt(batch))) {
                 append(batches.slice(start, position - start));
+                if (followsLostGroups) {
+                    append(selfContainedRecordsOf(batch));
+                }
                 skipTo(batch.nextOffset());
                 start = position + batch.sizeInBytes();
             }
             position += batch.sizeInBytes();
         }
         append(batches.slice(start, position - start));
+    }
+
+    /** A transaction has only offsets, so it stays as it is. */
+    private static boolean followsLostGroups(RecordBatch batch, LostRange range) {
+        return range.topic().equals(Topic.GROUP_METADATA_TOPIC_NAME)
+                && !batch.isTransactional()
+                && batch.lastOffset() >= range.to();
+    }
+
+    /**
+     * Records of consumer, share and streams groups build on earlier ones. If those are lost, the coordinator may refuse
+     * to load the whole partition.
+     */
+    private static ByteBuffer selfContainedRecordsOf(RecordBatch batch) {
+        MemoryRecordsBuilder kept = MemoryRecords.builder(
+                ByteBuffer.allocate(batch.sizeInBytes()),
+                RecordBatch.MAGIC_VALUE_V2,
+                Compression.NONE,
+                TimestampType.CREATE_TIME,
+                batch.baseOffset(),
+                RecordBatch.NO_TIMESTAMP,
+                batch.partitionLeaderEpoch());
+        for (Record record : batch) {
+            if (record.key().getShort() <= LAST_SELF_CONTAINED_TYPE) {
+                kept.appendWithOffset(record.offset(), record);
+            }
+        }
+        return kept.build().buffer();
     }
 
     /** Fills the log with empty batches up to this offset, so that those before it are not used again. */
