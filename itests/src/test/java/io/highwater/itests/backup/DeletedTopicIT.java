@@ -220,7 +220,10 @@ class DeletedTopicIT {
                     resultOf(run);
                     assertRestored(program, ORDERS, name);
                 } else {
-                    assertThat(errorOf(run)).contains(partitions > 3 ? "has 4 partitions" : "other records");
+                    assertThat(errorOf(run))
+                            .contains(
+                                    partitions > 3 ? "has 4 partitions" : "other records",
+                                    "if you need none of the records");
                     awaitSettings(program, name, own);
                 }
             }
@@ -331,6 +334,23 @@ class DeletedTopicIT {
         }
 
         assertThat(Clients.admin(cluster).listTopics().names().get()).doesNotContain("never");
+    }
+
+    @Test
+    void noTopicComesFromAnOlderBackupBecauseOfAnother() throws Exception {
+        List<String> names = List.of("first", "second");
+        names.forEach(name -> cluster.createTopic(name, 1));
+        for (String name : names) {
+            BackupCommands.backUp(cluster.bootstrapServers());
+            Clients.admin(cluster).deleteTopics(List.of(name)).all().get();
+            await().atMost(TIMEOUT)
+                    .until(() ->
+                            !Clients.admin(cluster).listTopics().names().get().contains(name));
+        }
+
+        assertThat(errorOf(restore(Program.HIGHWATER, "--topics first,second")))
+                .contains("different newest backups", "first in 2", "second in 2");
+        assertThat(errorOf(restore(Program.HIGHWATER, "--topics first,typo"))).endsWith("no backup has typo");
     }
 
     @Test

@@ -8,7 +8,7 @@ import io.highwater.broker.cli.backup.BackupConsole;
 import io.highwater.coordination.history.Phrases;
 import io.highwater.tiering.store.UnreadableObjectException;
 import java.io.IOException;
-import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +23,8 @@ record ChosenBackup(Manifest manifest, BackupCatalog catalog) {
     }
 
     /**
-     * The newest backup with these topics, if each name stands for one topic in all backups.
+     * The newest backup with these topics, if it is the newest of each, and each name stands for one topic in all
+     * backups.
      *
      * @param targetIds of the topics to write to. A backup of these was made after the deletion, and does not count
      */
@@ -31,6 +32,7 @@ record ChosenBackup(Manifest manifest, BackupCatalog catalog) {
             throws IOException {
         ChosenBackup newest = null;
         Map<List<String>, String> newestByTopicIds = new LinkedHashMap<>();
+        Map<String, String> newestByName = new HashMap<>();
         for (BackupId id : store.backups().descendingSet()) {
             console.progress("looking for the topics in " + id);
             ChosenBackup backup;
@@ -42,21 +44,32 @@ record ChosenBackup(Manifest manifest, BackupCatalog catalog) {
                                 + e.getMessage(),
                         e);
             }
-            List<String> ids = names.stream()
+            List<BackupCatalog.Topic> topics = names.stream()
                     .flatMap(name -> backup.find(name).stream())
-                    .map(BackupCatalog.Topic::id)
+                    .filter(topic -> !targetIds.contains(topic.id()))
                     .toList();
-            if (ids.size() == names.size() && Collections.disjoint(ids, targetIds)) {
-                newestByTopicIds.putIfAbsent(ids, id.toString());
+            topics.forEach(topic -> newestByName.putIfAbsent(topic.name(), id.toString()));
+            if (topics.size() == names.size()) {
+                newestByTopicIds.putIfAbsent(
+                        topics.stream().map(BackupCatalog.Topic::id).toList(), id.toString());
                 newest = newest == null ? backup : newest;
             }
         }
-        if (newest == null) {
+        List<String> missing =
+                names.stream().filter(name -> !newestByName.containsKey(name)).toList();
+        if (!missing.isEmpty()) {
             throw new IOException(
-                    "no backup has " + Phrases.list(names)
+                    "no backup has " + Phrases.list(missing)
                             + (targetIds.isEmpty()
                                     ? ""
                                     : " from before a deletion. To restore a topic that still exists, give it another name with --as"));
+        }
+        if (newest == null || Set.copyOf(newestByName.values()).size() > 1) {
+            // A backup with all of them would lack the last records of some.
+            throw new IOException("the topics have different newest backups: "
+                    + Phrases.list(names.stream()
+                            .map(name -> name + " in " + newestByName.get(name))
+                            .toList()) + ". Restore them one by one, or name the backup to use");
         }
         if (newestByTopicIds.size() > 1) {
             throw new IOException("the backups have different topics named " + Phrases.list(names)

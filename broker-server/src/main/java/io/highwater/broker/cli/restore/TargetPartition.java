@@ -71,9 +71,8 @@ final class TargetPartition {
             checkSettings();
             long given = produce(records);
             if (given != offset) {
-                throw new KafkaException(
-                        "a record got offset " + given + " in place of " + offset
-                                + ", so another client writes to the topic. Stop that client and delete the topic, or choose another name with --as");
+                throw new KafkaException("a record got offset " + given + " in place of " + offset
+                        + ", so another client writes to the topic. " + TargetTopic.ALTERNATIVES);
             }
             return offset;
         });
@@ -103,13 +102,13 @@ final class TargetPartition {
         if (last == null
                 || !isOwnProducer.test(last.producerId())
                 || last.baseSequence() != RestoreProducer.sequenceOf(last.baseOffset())) {
-            throw new KafkaException("it has or had other records. "
-                    + (last != null
-                                    && RestoreProducer.isRestore(last.producerId())
-                                    && !isOwnProducer.test(last.producerId())
-                            ? "To go on with the restore that wrote them, repeat its backup id and options. Otherwise"
-                            : "Stop its producers and")
-                    + " delete the topic, or choose another name with --as");
+            boolean isOtherRestore = last != null
+                    && RestoreProducer.isRestore(last.producerId())
+                    && !isOwnProducer.test(last.producerId());
+            throw new KafkaException("it has or had other records. " + TargetTopic.ALTERNATIVES
+                    + (isOtherRestore
+                            ? ". To go on with the restore that wrote them, repeat its backup id and options"
+                            : ""));
         }
         return end;
     }

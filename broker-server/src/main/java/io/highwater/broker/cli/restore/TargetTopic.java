@@ -25,6 +25,11 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /** A topic of the running cluster, which need not exist yet. Any thread. */
 record TargetTopic(String name, Admin admin, ClusterRetries retries) {
+    /** Ends a refusal. The choice that loses nothing comes first. */
+    static final String ALTERNATIVES =
+            "Choose another name with --as. Or, if you need none of the records that the topic has now,"
+                    + " stop its clients and delete it";
+
     Optional<TopicDescription> find() throws IOException, InterruptedException {
         return retries.call("describe " + name, () -> {
             try {

@@ -159,7 +159,7 @@ public final class TopicRestore implements AutoCloseable {
         int partitions = topic.partitions().size();
         if (partitions > plan.partitions()) {
             throw new IOException(plan.name() + " has " + partitions + " partitions, and " + plan.partitions()
-                    + " in the backup. Stop its clients and delete the topic, or choose another name with --as");
+                    + " in the backup. " + TargetTopic.ALTERNATIVES);
         }
         AtomicLong count = new AtomicLong();
         workers.forEach(
