@@ -51,6 +51,10 @@ record RestoreCommand(BackupConsole console) implements Command {
             if (arguments.has(Option.FINISH)) {
                 return finish(arguments, named);
             }
+            if (arguments.has(Option.TOPICS)) {
+                console.note(
+                        "This restores a stopped node. To restore topics into a running cluster, add --bootstrap-server.");
+            }
             BrokerConfig config = arguments.config();
             try (BackupStore store = BackupCommand.storeOf(config, arguments, console)) {
                 BackupId id = BackupCommand.choose(store, named);

@@ -93,7 +93,8 @@ public final class BackupExpiry {
     }
 
     private static String inUse(BackupId id, Map<BackupId, String> leases) {
-        return "the backup " + id + " is in use, as " + leases.get(id) + " says";
+        return "the backup " + id + " is in use, as " + leases.get(id)
+                + " says; if no restore or verify runs, delete that object";
     }
 
     private static boolean follows(BackupId id, String tag, @Nullable BackupId before) {
