@@ -13,7 +13,6 @@ import io.highwater.controlplane.access.ClientConnection;
 import io.highwater.controlplane.access.PluginFailure;
 import io.highwater.wire.frame.FrameReceiveAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
-import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
@@ -308,7 +307,7 @@ public final class Listener {
         channel.config().setAllocator(PooledByteBufAllocator.DEFAULT).setWriteBufferWaterMark(UNSENT_BYTES);
         ChannelPipeline pipeline = channel.pipeline();
         var reads = new BoundedReads(
-                new AdaptiveRecvByteBufAllocator().maxMessagesPerRead(tls == null ? 1 : TLS_READS_PER_TURN),
+                FrameReceiveAllocator.ordinaryBuffers().maxMessagesPerRead(tls == null ? 1 : TLS_READS_PER_TURN),
                 network.connections()::open,
                 connection.decoder()::isWaiting);
         if (tls == null) {

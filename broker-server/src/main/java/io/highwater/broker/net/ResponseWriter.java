@@ -90,7 +90,12 @@ final class ResponseWriter {
             }
             RequestLog.onAnswered(next, sizeBytes);
         }
-        if (!reading && !flushScheduled) {
+        if (reading || flushScheduled) {
+            return;
+        }
+        if (responses.size() == 0) {
+            flushNow(ctx);
+        } else {
             // Flush later, so that several responses need only one system call.
             flushScheduled = true;
             ctx.executor().execute(() -> flush(ctx));

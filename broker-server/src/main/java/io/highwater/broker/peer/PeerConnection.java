@@ -45,6 +45,9 @@ public final class PeerConnection extends ChannelInboundHandlerAdapter {
     private @Nullable SilenceWatch silence;
     private boolean hasKeepAlive;
 
+    /** One for all requests. It is not moved for each response: if it ends early, it is set again. */
+    private @Nullable ScheduledFuture<?> timer;
+
     /** Receives the response to one request. */
     public interface Answer {
         /** The response has arrived. */
@@ -62,7 +65,7 @@ public final class PeerConnection extends ChannelInboundHandlerAdapter {
             ApiMessage request,
             int waitMs,
             Answer answer,
-            ScheduledFuture<?> timeout) {}
+            long sentAtNanos) {}
 
     /**
      * What a connection is for, and its limits.
@@ -132,12 +135,12 @@ public final class PeerConnection extends ChannelInboundHandlerAdapter {
             return;
         }
         int correlationId = lastCorrelationId++;
-        ScheduledFuture<?> timeout = loop.schedule(
-                () -> fail(new IOException("no response to " + api.name + " within " + timeoutMs + " ms")),
-                timeoutMs,
-                TimeUnit.MILLISECONDS);
         int waitMs = body instanceof FetchRequestData fetch ? fetch.maxWaitMs() : 0;
-        pending.add(new Pending(correlationId, api, version, body, waitMs, answer, timeout));
+        pending.add(new Pending(
+                correlationId, api, version, body, waitMs, answer, loop.ticker().nanoTime()));
+        if (timer == null) {
+            checkTimeoutIn(timeoutMs);
+        }
         ByteBuf frame = encode(api, version, correlationId, body);
         if (hasKeepAlive) {
             KeepAlive.beforeRequest(channel, frame.readableBytes());
@@ -145,6 +148,24 @@ public final class PeerConnection extends ChannelInboundHandlerAdapter {
         var unused = channel.writeAndFlush(frame);
         if (pending.size() == 1) {
             expectNext();
+        }
+    }
+
+    private void checkTimeoutIn(long delayMs) {
+        timer = loop.schedule(this::checkTimeout, delayMs, TimeUnit.MILLISECONDS);
+    }
+
+    private void checkTimeout() {
+        timer = null;
+        Pending oldest = pending.peek();
+        if (oldest == null) {
+            return;
+        }
+        long leftMs = timeoutMs - TimeUnit.NANOSECONDS.toMillis(loop.ticker().nanoTime() - oldest.sentAtNanos());
+        if (leftMs > 0) {
+            checkTimeoutIn(leftMs);
+        } else {
+            fail(new IOException("no response to " + oldest.api().name + " within " + timeoutMs + " ms"));
         }
     }
 
@@ -191,7 +212,6 @@ public final class PeerConnection extends ChannelInboundHandlerAdapter {
             if (next == null) {
                 throw new IOException("a response without a request");
             }
-            next.timeout().cancel(false);
             expectNext();
             ApiMessage response = decode(next, frame);
             refusing.onResponse(next.request(), response);
@@ -255,12 +275,14 @@ public final class PeerConnection extends ChannelInboundHandlerAdapter {
             return;
         }
         failure = cause;
+        if (timer != null) {
+            timer.cancel(false);
+        }
         if (silence != null) {
             silence.stop();
         }
         var unused = channel.close();
         for (Pending waiting = pending.poll(); waiting != null; waiting = pending.poll()) {
-            waiting.timeout().cancel(false);
             Answer answer = waiting.answer();
             loop.execute(() -> answer.failed(cause));
         }

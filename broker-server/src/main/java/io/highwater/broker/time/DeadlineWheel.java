@@ -179,8 +179,8 @@ public final class DeadlineWheel implements Deadlines, AutoCloseable {
     /** The next tick that may have a due deadline; it may have been cancelled. */
     private long nextTick() {
         long next = Long.MAX_VALUE;
-        for (long tick : notBefore) {
-            next = Math.min(next, tick);
+        for (long tick = handledTick + 1; tick < next && tick <= handledTick + SLOTS; tick++) {
+            next = Math.min(next, notBefore[(int) (tick & (SLOTS - 1))]);
         }
         return next;
     }

@@ -231,7 +231,9 @@ public final class KRaftControlPlane implements ControlPlane {
                                 images::image,
                                 () -> quorum.leader().epoch(),
                                 quorum::isWhole),
-                        config.heartbeatIntervalMs(),
+                        () -> images.image().brokers().size() == 1 && quorum.isOnlyVoter()
+                                ? config.loneHeartbeatIntervalMs()
+                                : config.heartbeatIntervalMs(),
                         channels.lifecycle(),
                         executor,
                         images::image,

@@ -145,7 +145,7 @@ public final class ControllerNode {
                     .setDefaultNumPartitions(config.numPartitions())
                     .setSessionTimeoutNs(config.sessionTimeoutNs())
                     .setLeaderImbalanceCheckIntervalNs(OptionalLong.empty()) // the node decides that (ADR 36)
-                    .setMaxIdleIntervalNs(config.maxIdleNs(quorum.knowsOthers()))
+                    .setMaxIdleIntervalNs(config.maxIdleNs())
                     .setUncleanLeaderElectionCheckIntervalMs(config.uncleanElectionIntervalMs())
                     .setCreateTopicPolicy(createTopicPolicy)
                     .setAlterConfigPolicy(alterConfigPolicy)

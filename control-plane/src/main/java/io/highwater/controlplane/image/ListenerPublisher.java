@@ -38,7 +38,7 @@ final class ListenerPublisher implements MetadataPublisher {
         boolean first = !firstTold.isDone();
         ImageChange change =
                 first ? images.everything(new ImageChange.Original(delta, newImage)) : images.changeOf(delta);
-        if (!change.isEmpty() || first) { // an idle controller writes a NoOp twice a second
+        if (!change.isEmpty() || first) { // an idle controller writes NoOp records
             tell(change);
         }
         handledOffset = change.after().offset();

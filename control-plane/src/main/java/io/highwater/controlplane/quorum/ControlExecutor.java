@@ -36,10 +36,17 @@ public final class ControlExecutor implements ExpirationService, AutoCloseable {
 
     /** Runs the task after {@code delayMs}. After {@link #close} it is ignored. */
     public void after(long delayMs, Runnable task) {
+        var unused = timer(delayMs, task);
+    }
+
+    /** As {@link #after}. The result cancels the task, so that the thread does not wake up for it. */
+    Runnable timer(long delayMs, Runnable task) {
         try {
-            ScheduledFuture<?> unused = executor.schedule(() -> guarded(task), delayMs, TimeUnit.MILLISECONDS);
+            ScheduledFuture<?> timer = executor.schedule(() -> guarded(task), delayMs, TimeUnit.MILLISECONDS);
+            return () -> timer.cancel(false);
         } catch (RejectedExecutionException closed) {
             LOG.trace("too late for a task", closed);
+            return () -> {};
         }
     }
 

@@ -112,6 +112,7 @@ public final class ControllerChannel implements AutoCloseable {
         private int failures;
         private int tries;
         private int asks;
+        private Runnable cancelLook = () -> {};
 
         /** The controller that has not answered yet; null if there is none. */
         private @Nullable Node asked;
@@ -161,7 +162,7 @@ public final class ControllerChannel implements AutoCloseable {
         }
 
         private void lookAgain(int thisAsk) {
-            executor.after(LOOK_AGAIN_MS, () -> {
+            cancelLook = executor.timer(LOOK_AGAIN_MS, () -> {
                 if (asks == thisAsk && asked != null && !answer.isDone()) {
                     target.onMiss();
                     attemptElsewhere();
@@ -172,6 +173,7 @@ public final class ControllerChannel implements AutoCloseable {
 
         private void onResponse(@Nullable AbstractResponse response, @Nullable Throwable failure) {
             asked = null;
+            cancelLook.run();
             if (response != null && isOfActive(response)) {
                 succeed(response);
             } else if (failure instanceof UnsupportedVersionException || failure instanceof AuthenticationException) {

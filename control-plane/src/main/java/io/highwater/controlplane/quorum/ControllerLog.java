@@ -1,5 +1,6 @@
 package io.highwater.controlplane.quorum;
 
+import io.highwater.controlplane.SteadyTime;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -23,9 +24,17 @@ import org.jspecify.annotations.Nullable;
  * the quorum, except {@link #mayVoteFor}.
  */
 final class ControllerLog implements RaftLog {
+    /** Half the time between two fetches of an idle follower. */
+    private static final long DISK_CHECK_MS = 250;
+
     private final RaftLog log;
     private final Path directory;
     private final FlushedEnd flushed;
+
+    /** What {@link #flushed} was last given, and when; null before the first flush. */
+    private @Nullable LogEnd stored;
+
+    private long storedAtMs;
 
     /** Until a copy is kept, or the log has a high watermark, below which the library refuses to truncate. */
     private boolean needsCopy = true;
@@ -64,6 +73,20 @@ final class ControllerLog implements RaftLog {
             owed = null;
             store(end, false);
         }
+    }
+
+    /**
+     * A leader uses its disk also for a fetch that finds nothing new. So the quorum replaces a leader
+     * whose disk hangs before a change needs that disk, and without frequent NoOp records.
+     */
+    @Override
+    public LogFetchInfo read(long offset, Isolation isolation, int maxBytes) {
+        if (stored != null
+                && offset == log.endOffset().offset()
+                && SteadyTime.INSTANCE.hiResClockMs() - storedAtMs >= DISK_CHECK_MS) {
+            store(stored, true);
+        }
+        return log.read(offset, isolation, maxBytes);
     }
 
     @Override
@@ -116,6 +139,8 @@ final class ControllerLog implements RaftLog {
             if (force) {
                 flushed.force();
             }
+            stored = end;
+            storedAtMs = SteadyTime.INSTANCE.hiResClockMs();
         } catch (IOException e) {
             throw new UncheckedIOException("cannot write " + FlushedEnd.FILE, e);
         }
@@ -131,11 +156,6 @@ final class ControllerLog implements RaftLog {
     @Override
     public LogAppendInfo appendAsFollower(Records records, int epoch) {
         return log.appendAsFollower(records, epoch);
-    }
-
-    @Override
-    public LogFetchInfo read(long offset, Isolation isolation, int maxBytes) {
-        return log.read(offset, isolation, maxBytes);
     }
 
     @Override

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The file {@code .highwater-flushed}: how far a controller's metadata log was flushed. Records before that may have been
  * committed, so bad or missing bytes there are damage, and not a write that a crash has interrupted. It is overwritten in
- * place after each flush of the log, but not flushed itself: an older value is only less strict.
+ * place after each flush of the log, but not flushed with it: an older value is only less strict.
  */
 final class FlushedEnd implements Closeable {
     static final String FILE = ".highwater-flushed";
@@ -57,7 +57,7 @@ final class FlushedEnd implements Closeable {
     }
 
     void force() throws IOException {
-        file.force(true);
+        file.force(false);
     }
 
     @Override

@@ -334,6 +334,10 @@ public final class QuorumNode {
         return voters.contains(settings.nodeId()) && voters.size() <= 2;
     }
 
+    public boolean isOnlyVoter() {
+        return voterIds().equals(Set.of(settings.nodeId()));
+    }
+
     Set<Integer> voterIds() {
         return RaftClients.voterIds(client);
     }
@@ -425,7 +429,7 @@ public final class QuorumNode {
                 .thenApply(RaftMessage::data);
     }
 
-    /** Whether this node is the only voter. */
+    /** Whether this node leads, and is the only voter. */
     public CompletionStage<Boolean> isWhole() {
         DescribeQuorumRequestData request =
                 RaftUtil.singletonDescribeQuorumRequest(Topic.CLUSTER_METADATA_TOPIC_PARTITION);

@@ -37,8 +37,8 @@ public final class StaticConfig {
     /** Kafka's default is 2 s. With more heartbeats, a frozen broker is noticed earlier (ADR 36). */
     private static final String DEFAULT_HEARTBEAT_INTERVAL_MS = "700";
 
-    /** Each NoOp is a sync. In a quorum it shows a leader whose disk hangs, but the only controller has no successor. */
-    private static final int MAX_IDLE_ALONE_MS = 5_000;
+    /** Kafka's default is 500. Each NoOp record costs every node two fetches and a sync. See {@link ControllerLog#read}. */
+    private static final String DEFAULT_MAX_IDLE_MS = "5000";
 
     /** The name of the setting for an authorizer. */
     public static final String AUTHORIZER = "authorizer.class.name";
@@ -70,6 +70,7 @@ public final class StaticConfig {
         Map<String, String> withDefaults = new HashMap<>(properties);
         withDefaults.putIfAbsent(QuorumConfig.QUORUM_LINGER_MS_CONFIG, DEFAULT_LINGER_MS);
         withDefaults.putIfAbsent(KRaftConfigs.BROKER_HEARTBEAT_INTERVAL_MS_CONFIG, DEFAULT_HEARTBEAT_INTERVAL_MS);
+        withDefaults.putIfAbsent(MetadataLogConfig.METADATA_MAX_IDLE_INTERVAL_MS_CONFIG, DEFAULT_MAX_IDLE_MS);
         if (properties.keySet().stream().anyMatch(name -> name.contains("ssl.keystore."))) {
             withDefaults.putIfAbsent(SslConfigs.SSL_ENGINE_FACTORY_CLASS_CONFIG, PemEngineFactory.class.getName());
         }
@@ -174,9 +175,8 @@ public final class StaticConfig {
     }
 
     /** How long an idle controller waits before it writes a NoOp record; empty for never. */
-    public OptionalLong maxIdleNs(boolean hasOtherControllers) {
-        String name = MetadataLogConfig.METADATA_MAX_IDLE_INTERVAL_MS_CONFIG;
-        int maxIdleMs = hasOtherControllers || given.containsKey(name) ? values.getInt(name) : MAX_IDLE_ALONE_MS;
+    public OptionalLong maxIdleNs() {
+        int maxIdleMs = values.getInt(MetadataLogConfig.METADATA_MAX_IDLE_INTERVAL_MS_CONFIG);
         return maxIdleMs > 0 ? OptionalLong.of(TimeUnit.MILLISECONDS.toNanos(maxIdleMs)) : OptionalLong.empty();
     }
 
@@ -217,6 +217,15 @@ public final class StaticConfig {
 
     public int heartbeatIntervalMs() {
         return values.getInt(KRaftConfigs.BROKER_HEARTBEAT_INTERVAL_MS_CONFIG);
+    }
+
+    /** For the only node of a cluster, which no other could replace: Kafka's default, unless the settings ask for less. */
+    public int loneHeartbeatIntervalMs() {
+        return given.containsKey(KRaftConfigs.BROKER_HEARTBEAT_INTERVAL_MS_CONFIG)
+                ? heartbeatIntervalMs()
+                : Math.max(
+                        heartbeatIntervalMs(),
+                        Math.min(KRaftConfigs.BROKER_HEARTBEAT_INTERVAL_MS_DEFAULT, heartbeatTimeoutMs() / 2));
     }
 
     public int registrationTimeoutMs() {

@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.BrokerHeartbeatRequestData;
@@ -51,7 +52,7 @@ public final class BrokerSession implements BrokerLifecycle {
     private final ControlExecutor executor;
     private final Supplier<ClusterImage> image;
     private final Faults faults;
-    private final int heartbeatIntervalMs;
+    private final IntSupplier heartbeatIntervalMs;
 
     private final CompletableFuture<Long> registered = new CompletableFuture<>();
     private final CompletableFuture<Void> caughtUp = new CompletableFuture<>();
@@ -83,7 +84,7 @@ public final class BrokerSession implements BrokerLifecycle {
     public BrokerSession(
             int brokerId,
             BrokerRegistration registration,
-            int heartbeatIntervalMs,
+            IntSupplier heartbeatIntervalMs,
             ControllerChannel channel,
             ControlExecutor executor,
             Supplier<ClusterImage> image,
@@ -211,7 +212,7 @@ public final class BrokerSession implements BrokerLifecycle {
             request.setCordonedLogDirs(new ArrayList<>(cordonedDirectories));
         }
         // If a slow response were given up, the next heartbeat would skip the notice.
-        channel.ask(request, heartbeatIntervalMs + noticeMs)
+        channel.ask(request, heartbeatIntervalMs.getAsInt() + noticeMs)
                 .whenComplete((response, failure) -> executor.run(() -> onHeartbeat(request, response, failure)));
     }
 
@@ -234,7 +235,7 @@ public final class BrokerSession implements BrokerLifecycle {
             lastError = error;
             // It was unregistered, or another process is registered in its place.
             fenced |= error == Errors.BROKER_ID_NOT_REGISTERED || error == Errors.STALE_BROKER_EPOCH;
-            heartbeatIn(heartbeatIntervalMs);
+            heartbeatIn(heartbeatIntervalMs.getAsInt());
             return;
         }
         lastError = Errors.NONE;
@@ -322,8 +323,8 @@ public final class BrokerSession implements BrokerLifecycle {
             if (!progressWanted) {
                 impatient = 0;
             }
-            heartbeatIn(
-                    progressWanted ? Math.min(heartbeatIntervalMs, 10 * IMPATIENT_HEARTBEAT_MS) : heartbeatIntervalMs);
+            int usualMs = heartbeatIntervalMs.getAsInt();
+            heartbeatIn(progressWanted ? Math.min(usualMs, 10 * IMPATIENT_HEARTBEAT_MS) : usualMs);
         }
     }
 
@@ -366,7 +367,8 @@ public final class BrokerSession implements BrokerLifecycle {
     @Override
     public List<RawTaggedField> received() {
         Received last = received;
-        boolean isFresh = System.nanoTime() - last.atNanos() <= TimeUnit.MILLISECONDS.toNanos(2L * heartbeatIntervalMs);
+        boolean isFresh = System.nanoTime() - last.atNanos()
+                <= TimeUnit.MILLISECONDS.toNanos(2L * heartbeatIntervalMs.getAsInt());
         return isFresh ? last.fields() : List.of();
     }
 

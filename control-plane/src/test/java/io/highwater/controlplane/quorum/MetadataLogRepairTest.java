@@ -2,11 +2,13 @@ package io.highwater.controlplane.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.highwater.controlplane.NodeSettings;
 import io.highwater.controlplane.Role;
 import io.highwater.controlplane.TestNode;
 import io.highwater.controlplane.quorum.QuorumInquiry.Leader;
+import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -27,6 +29,7 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.utils.internals.Crc32C;
 import org.apache.kafka.metadata.MetadataRecordSerde;
 import org.apache.kafka.raft.ElectionState;
+import org.apache.kafka.raft.Isolation;
 import org.apache.kafka.raft.LogOffsetMetadata;
 import org.apache.kafka.raft.RaftLog;
 import org.apache.kafka.server.common.KRaftVersion;
@@ -253,6 +256,21 @@ class MetadataLogRepairTest {
             opened.log().initializeLeaderEpoch(4);
         });
         assertThat(damage()).isEmpty();
+    }
+
+    @Test
+    void anIdleLeaderUsesItsDiskBeforeItSaysThatThereIsNothingNew() {
+        withLog(NO_LEADER, opened -> {
+            opened.log().flush(false);
+            File flushed = directory.resolve(FlushedEnd.FILE).toFile();
+            assertThat(flushed.setLastModified(0)).isTrue();
+
+            await().untilAsserted(() -> {
+                opened.log().read(END.offset(), Isolation.UNCOMMITTED, 1);
+                assertThat(flushed.lastModified()).isPositive();
+                assertThat(FlushedEnd.read(directory)).contains(END);
+            });
+        });
     }
 
     /** Four batches of one record. */

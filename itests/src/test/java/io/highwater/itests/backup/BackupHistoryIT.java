@@ -240,7 +240,7 @@ class BackupHistoryIT extends WithBackupStore {
         return nodes;
     }
 
-    /** By as many records as an idle controller writes in four minutes. */
+    /** By as many records as an idle controller writes in forty minutes. */
     private static void lengthenMetadataLog(RestoredNodes nodes) throws Exception {
         var quota = List.of(new ClientQuotaAlteration.Op("producer_byte_rate", 1e6));
         List<ClientQuotaAlteration> changes = IntStream.range(0, 500)

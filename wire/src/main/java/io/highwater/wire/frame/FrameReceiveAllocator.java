@@ -18,13 +18,18 @@ public final class FrameReceiveAllocator implements RecvByteBufAllocator {
 
     /** An allocator for the channel that this decoder is on. */
     public FrameReceiveAllocator(FrameDecoder decoder) {
-        this(decoder, new AdaptiveRecvByteBufAllocator());
+        this(decoder, ordinaryBuffers());
     }
 
     /** The same, with this source of ordinary buffers. */
     public FrameReceiveAllocator(FrameDecoder decoder, RecvByteBufAllocator ordinary) {
         this.decoder = decoder;
         this.ordinary = ordinary;
+    }
+
+    /** They grow with the traffic. Netty's own shrink to 64 bytes, so that even a small frame may need two reads. */
+    public static AdaptiveRecvByteBufAllocator ordinaryBuffers() {
+        return new AdaptiveRecvByteBufAllocator(2 << 10, 2 << 10, 64 << 10);
     }
 
     @Override

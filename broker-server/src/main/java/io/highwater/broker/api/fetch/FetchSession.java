@@ -4,7 +4,6 @@ import io.highwater.broker.api.Client;
 import io.highwater.broker.partition.FetchOutcome;
 import io.highwater.broker.partition.RestingFetch;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -211,9 +210,9 @@ final class FetchSession {
     synchronized List<RequestedPartition> wanted() {
         hasWoken = false;
         onWoken = null;
-        SessionPartition[] inOrder = partitions.values().toArray(new SessionPartition[0]);
-        Arrays.sort(inOrder, BY_PLACE);
-        List<RequestedPartition> all = new ArrayList<>(inOrder.length);
+        List<SessionPartition> inOrder = new ArrayList<>(partitions.values());
+        inOrder.sort(BY_PLACE);
+        List<RequestedPartition> all = new ArrayList<>(inOrder.size());
         for (SessionPartition partition : inOrder) {
             all.add(partition.wanted());
         }

@@ -2,6 +2,7 @@ package io.highwater.broker.api.fetch;
 
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One partition in a fetch request.
@@ -49,5 +50,19 @@ record RequestedPartition(
     }
 
     /** Identifies a partition by topic name or topic id. Within a session, always the same of the two is empty. */
-    record Key(String topic, Uuid topicId, int index) {}
+    record Key(String topic, Uuid topicId, int index) {
+        // Hot. The generated methods are slow until they are fully compiled.
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Key key
+                    && index == key.index
+                    && topicId.equals(key.topicId)
+                    && topic.equals(key.topic);
+        }
+
+        @Override
+        public int hashCode() {
+            return 31 * (31 * topic.hashCode() + topicId.hashCode()) + index;
+        }
+    }
 }

@@ -21,7 +21,7 @@ import org.slf4j.event.Level;
  */
 public final class ConditionLog {
     /** The time between two calls of {@link #look}. A shorter condition may leave no line. */
-    public static final long PERIOD_MS = 500;
+    public static final long PERIOD_MS = 1_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(ConditionLog.class);
     private static final int MAX_WAITING_LINES = 100;

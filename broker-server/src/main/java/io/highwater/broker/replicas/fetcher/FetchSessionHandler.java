@@ -42,6 +42,17 @@ final class FetchSessionHandler {
         static Key of(FollowedPartition followed) {
             return new Key(followed.topicId(), followed.index());
         }
+
+        // Hot. The generated methods are slow until they are fully compiled.
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Key key && index == key.index && topicId.equals(key.topicId);
+        }
+
+        @Override
+        public int hashCode() {
+            return 31 * topicId.hashCode() + index;
+        }
     }
 
     FetchSessionHandler(int partitionMaxBytes) {

@@ -53,7 +53,7 @@ class DescribeConfigsHandlerTest {
     private static final String OUR_DEFAULTS =
             "(socket\\.connection\\.setup\\.timeout(\\.max)?\\.ms|socket\\.listen\\.backlog\\.size|"
                     + "replica\\.socket\\.receive\\.buffer\\.bytes|"
-                    + "socket\\.(send|receive)\\.buffer\\.bytes|broker\\.heartbeat\\.interval\\.ms|leader\\.imbalance\\.check\\.interval\\.seconds)=.*";
+                    + "socket\\.(send|receive)\\.buffer\\.bytes|metadata\\.max\\.idle\\.interval\\.ms|broker\\.heartbeat\\.interval\\.ms|leader\\.imbalance\\.check\\.interval\\.seconds)=.*";
 
     private final FakeControlPlane controlPlane = new FakeControlPlane(ClusterImage.builder()
             .topic(TestCluster.topic("t1", 1, 1))
@@ -124,7 +124,7 @@ class DescribeConfigsHandlerTest {
         assertThat(told)
                 .filteredOn(line -> line.matches(OUR_DEFAULTS))
                 .extracting(line -> line.substring(line.indexOf('=') + 1, line.indexOf(' ')))
-                .containsExactly("700", "60", "-1", "2000", "1000", "4096", "-1", "-1");
+                .containsExactly("700", "60", "5000", "-1", "2000", "1000", "4096", "-1", "-1");
     }
 
     @Test
