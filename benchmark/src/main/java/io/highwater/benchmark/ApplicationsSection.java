@@ -39,7 +39,7 @@ record ApplicationsSection(double length, double size) {
                                 "zstd, 12 partitions, full speed",
                                 timed(25, MAX_MEASUREMENTS),
                                 CompressedOrdersLoad::new),
-                        wide(25, MAX_MEASUREMENTS),
+                        wide(),
                         flushed("flushed-light", 12, 500),
                         flushed("flushed-12", 12, 2_000),
                         flushed("flushed-100", 100, 2_000),
@@ -61,12 +61,12 @@ record ApplicationsSection(double length, double size) {
                 cluster -> new PacedOrdersLoad(cluster, 12, Map.of(), producer, rate));
     }
 
-    Scenario wide(int warmUpSeconds, int maxMeasurements) {
+    private Scenario wide() {
         int rate = rate(500);
         return new Scenario(
                 "lz4",
                 "lz4, 300 partitions, " + perSecond(rate),
-                timed(warmUpSeconds, maxMeasurements),
+                timed(25, MAX_MEASUREMENTS),
                 cluster -> new PacedOrdersLoad(cluster, 300, Map.of(), Map.of("compression.type", "lz4"), rate));
     }
 

@@ -12,6 +12,7 @@ import io.highwater.benchmark.report.FigureRow;
 import io.highwater.benchmark.report.FigureTable;
 import io.highwater.benchmark.report.PerformancePage;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -34,11 +35,13 @@ public final class BenchmarkMain {
     private final PerformancePage page;
     private final ProgressLines progress = new ProgressLines();
     private final List<String> failed = new ArrayList<>();
+    private final String version;
 
-    private BenchmarkMain(Path home, BenchmarkOptions options) {
+    private BenchmarkMain(Path home, BenchmarkOptions options) throws IOException, InterruptedException {
         this.home = home;
         this.options = options;
         page = new PerformancePage(home);
+        version = versionOf(home);
     }
 
     public static void main(String[] words) {
@@ -81,18 +84,15 @@ public final class BenchmarkMain {
             throw new IOException(
                     (isDistanceChosen ? DistanceSection.NAME : NetworkSection.NAME) + " cannot run: " + obstacle.get());
         }
-        if (options.whyPrintOnly() == null) {
-            page.checkMarkers(options.sections().stream()
-                    .map(Section::name)
-                    .filter(Section::isInManual)
-                    .toList());
-            page.checkMarkers(options.wholeSections());
-            page.checkMarkers(network.isChosen() ? List.of(NetworkSection.NAME) : List.of());
-        } else {
+        if (options.whyPrintOnly() != null) {
             progress.print("no document is changed, because " + options.whyPrintOnly());
         }
-        Product highwater = built("Highwater", home);
-        Product baseline = options.against() == null ? Product.kafka(home) : built("Baseline", options.against());
+        Product highwater = Product.highwater("Highwater", home);
+        Path against = options.against();
+        Product baseline = against == null ? Product.kafka(home) : Product.highwater("Baseline", against);
+        if (against != null) {
+            progress.print("the baseline is " + versionOf(against));
+        }
 
         Path logs = Files.createTempDirectory(target, "logs-");
         System.setProperty("benchmark.logs", logs.toString()); // for logback.xml
@@ -118,15 +118,6 @@ public final class BenchmarkMain {
                     () -> runner.run(section));
         }
         double length = options.factors().length();
-        if (options.wholeSections().contains(ChartSection.NAME)) {
-            SectionRunner runner = runner(ChartSection.NAME, disk, logs, baseline, highwater);
-            attempt(
-                    ChartSection.NAME,
-                    options.command(ChartSection.NAME),
-                    runner.workspace().fileSystem(),
-                    runner,
-                    () -> new ChartSection(length).run(runner));
-        }
         if (isDistanceChosen) {
             var runner = new SectionRunner(workspace(target, logs), baseline, highwater, options.port(), progress);
             attempt(
@@ -207,9 +198,9 @@ public final class BenchmarkMain {
         if (otherCores > MAX_OTHER_CORES) {
             progress.print("WARNING: other programs were busy; repeat " + section + " on a quiet machine");
         }
-        if (options.whyPrintOnly() == null && Section.isInManual(section)) {
-            page.write(section, table);
-            progress.print(section + ": written to " + page.pageOf(section));
+        if (options.whyPrintOnly() == null) {
+            progress.print(section
+                    + (page.write(section, table) ? ": written to the manual" : ": the manual has no table of it"));
         }
     }
 
@@ -223,32 +214,32 @@ public final class BenchmarkMain {
         String command = "bin/benchmark " + (options.against() == null ? "" : "--against DIR ") + NetworkSection.NAME;
         String tables = results.markdown(products, command, machine(ISOLATED_FILE_SYSTEM));
         System.out.println("\n" + tables);
-        if (options.whyPrintOnly() == null && results.missing(products) > 0) {
-            progress.print("no document is changed, because " + results.missing(products) + " results are missing");
-        } else if (options.whyPrintOnly() == null) {
-            page.write(NetworkSection.NAME, tables);
-            progress.print(NetworkSection.NAME + ": written to " + page.pageOf(NetworkSection.NAME));
+        if (network.isWhole() && results.missing(products) > 0) {
+            progress.print(results.missing(products) + " results are missing");
         }
         return failedFaults;
     }
 
-    private static String machine(String fileSystem) throws IOException {
-        return ProcFiles.processor() + ", " + Runtime.getRuntime().availableProcessors() + " cores, JDK "
-                + System.getProperty("java.version") + ", " + fileSystem;
+    private String machine(String fileSystem) throws IOException {
+        return version + ", " + ProcFiles.processor() + ", "
+                + Runtime.getRuntime().availableProcessors() + " cores, JDK " + System.getProperty("java.version")
+                + ", " + fileSystem;
     }
 
-    /** Runs the launcher once, so that it builds now if it must. */
-    private static Product built(String name, Path checkout) throws Exception {
+    /** Asks the launcher, which builds now if it must. */
+    private static String versionOf(Path checkout) throws IOException, InterruptedException {
         String launcher = checkout.resolve("bin/highwater").toString();
-        int exit = new ProcessBuilder(launcher, "version")
-                .inheritIO()
-                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                .start()
-                .waitFor();
-        if (exit != 0) {
-            throw new IOException(launcher + " exited with " + exit);
+        Process process = new ProcessBuilder(launcher, "version")
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        List<String> lines = process.inputReader(StandardCharsets.UTF_8).lines().toList();
+        if (process.waitFor() != 0) {
+            throw new IOException(launcher + " exited with " + process.exitValue());
         }
-        return Product.highwater(name, checkout);
+        return lines.stream()
+                .filter(line -> line.startsWith("Highwater "))
+                .findFirst()
+                .orElse("Highwater");
     }
 
     private static String causes(Throwable failure) {

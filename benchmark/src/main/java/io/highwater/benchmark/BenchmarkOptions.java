@@ -1,5 +1,6 @@
 package io.highwater.benchmark;
 
+import io.highwater.benchmark.report.Headlines;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -29,8 +30,7 @@ record BenchmarkOptions(
         int port,
         boolean list,
         @Nullable String whyPrintOnly) {
-    private static final List<String> WHOLE_SECTIONS =
-            List.of(ChartSection.NAME, DistanceSection.NAME, TestKitSection.NAME);
+    private static final List<String> WHOLE_SECTIONS = List.of(DistanceSection.NAME, TestKitSection.NAME);
 
     /** The brokers inherit these, and then do not have their default settings. */
     private static final List<String> TUNING = List.of(
@@ -61,8 +61,10 @@ record BenchmarkOptions(
         try {
             OptionSet given = parser.parse(words);
             Sections factors = new Sections(factor(given, "length"), factor(given, "size"));
-            List<String> names =
-                    given.nonOptionArguments().stream().map(Object::toString).toList();
+            List<String> names = given.nonOptionArguments().stream()
+                    .map(Object::toString)
+                    .flatMap(name -> name.equals(Headlines.NAME) ? Headlines.SECTIONS.stream() : Stream.of(name))
+                    .toList();
             Path against = path(given, "against");
             if (against != null && !Files.isExecutable(against.resolve("bin/highwater"))) {
                 throw new IllegalArgumentException(
@@ -80,9 +82,7 @@ record BenchmarkOptions(
             return new BenchmarkOptions(
                     factors,
                     sections,
-                    names.isEmpty()
-                            ? List.of(ChartSection.NAME)
-                            : WHOLE_SECTIONS.stream().filter(names::contains).toList(),
+                    WHOLE_SECTIONS.stream().filter(names::contains).toList(),
                     NetworkOptions.parse(given, names),
                     against,
                     path(given, "data"),

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The sections on writes to a real disk. Each scenario is one long run for each product.
+ * The sections on writes to a real disk. A turn is one long run.
  *
  * @param length the factor for times
  * @param size the factor for the partitions
@@ -31,8 +31,8 @@ record DiskSections(double length, double size) {
     List<Section> all() {
         int partitions = new LargeSections(size).scaled(10_000);
         return List.of(
-                sustained(ONE_REPLICA, 1, 100_000, 180),
-                sustained(THREE_REPLICAS, 3, 25_000, 90),
+                sustained(ONE_REPLICA, 1, 100_000),
+                sustained(THREE_REPLICAS, 3, 25_000),
                 section(SLOW, 3, once("writes", "200 ms for each write", cluster -> new SlowDiskLoad(cluster, length))),
                 section(
                         QUIET,
@@ -50,18 +50,19 @@ record DiskSections(double length, double size) {
                                 cluster -> new OverloadLoad(cluster, 1_800 * length))));
     }
 
-    private Section sustained(String name, int nodes, int perSecond, int seconds) {
+    private Section sustained(String name, int nodes, int perSecond) {
         return section(
                 name,
                 nodes,
                 once(
                         "sustained",
                         FigureRow.number(perSecond) + " records/s",
-                        cluster -> new SustainedLoad(cluster, perSecond, seconds * length, Map.of())),
-                once(
+                        cluster -> new SustainedLoad(cluster, perSecond, 90 * length, Map.of())),
+                new Scenario(
                         "flushed",
                         "flush.ms=200",
-                        cluster -> new SustainedLoad(cluster, perSecond, 30 * length, Map.of("flush.ms", "200"))));
+                        new Alternation(0, 0, 3, 0),
+                        cluster -> new SustainedLoad(cluster, perSecond, 20 * length, Map.of("flush.ms", "200"))));
     }
 
     private static Section section(String name, int nodes, Scenario... scenarios) {

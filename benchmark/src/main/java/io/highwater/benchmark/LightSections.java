@@ -3,6 +3,7 @@ package io.highwater.benchmark;
 import io.highwater.benchmark.Section.Scenario;
 import io.highwater.benchmark.load.IdleLoad;
 import io.highwater.benchmark.load.LightLoad;
+import io.highwater.benchmark.load.PlainReplication;
 import io.highwater.benchmark.measure.Alternation;
 import java.util.List;
 
@@ -32,7 +33,8 @@ record LightSections(double length) {
                                 "warm",
                                 "100 records/s, after 100 s at 2,000",
                                 turns(),
-                                cluster -> new LightLoad(cluster, 100 * length, 5)),
+                                cluster -> PlainReplication.beside(
+                                        new LightLoad(cluster, 100 * length, 5), cluster, LightLoad.PER_SECOND)),
                         idle("idle-warm", "idle, warm", 0),
                         idle("waiting", "idle, ten waiting consumers", 10)));
     }

@@ -21,11 +21,6 @@ record Section(String name, int nodes, boolean tls, boolean freshNodes, List<Sce
         T open(MeasuredCluster cluster) throws Exception;
     }
 
-    /** Whether the manual has the table of this section. The others are only printed. */
-    static boolean isInManual(String name) {
-        return !LightSections.NAMES.contains(name);
-    }
-
     /** Whether its data must not be in a memory file system. */
     boolean needsDisk() {
         return DiskSections.NAMES.contains(name)

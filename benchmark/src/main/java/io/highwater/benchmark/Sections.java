@@ -15,6 +15,7 @@ import io.highwater.benchmark.load.GrowingProducerIds;
 import io.highwater.benchmark.load.GrowingSegments;
 import io.highwater.benchmark.load.GrowthLoad;
 import io.highwater.benchmark.load.PipelineLoad;
+import io.highwater.benchmark.load.PlainReplication;
 import io.highwater.benchmark.load.PlanLoad;
 import io.highwater.benchmark.load.ProduceLoad;
 import io.highwater.benchmark.load.ScrubLoad;
@@ -68,7 +69,12 @@ record Sections(double length, double size) {
                                         "64 KiB batches, with a consumer",
                                         timed(15, 15),
                                         PipelineLoad::new),
-                                latency(1000, 15))),
+                                new Scenario(
+                                        "latency-1000",
+                                        "1,000 records/s",
+                                        timed(15, 12),
+                                        cluster -> PlainReplication.beside(
+                                                new FixedRateLoad(cluster, 1000, 1, 1), cluster, 1000)))),
                 new Section(
                         "share-groups",
                         1,
@@ -205,8 +211,12 @@ record Sections(double length, double size) {
     }
 
     private Scenario failover(String title, Victim victim, Outage outage) {
+        boolean isInChart = victim == Victim.LEADER && outage == Outage.KILL;
         return new Scenario(
-                title.replace(' ', '-'), title, repeated(1), cluster -> new FailoverLoad(cluster, victim, outage));
+                title.replace(' ', '-'),
+                title,
+                repeated(isInChart ? 3 : 1),
+                cluster -> new FailoverLoad(cluster, victim, outage));
     }
 
     /** The first tenth is the warm-up. */

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.highwater.benchmark.network.NetworkFault;
 import io.highwater.benchmark.nodes.Layout;
-import io.highwater.benchmark.report.PerformancePage;
+import io.highwater.benchmark.report.Headlines;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,19 +26,15 @@ class BenchmarkOptionsTest {
         assertThat(all).filteredOn(name -> !names.contains(name)).containsExactly("overload");
         assertThat(Files.readString(Path.of("../bin/benchmark")).replace("\n#", ""))
                 .contains("Sections: " + String.join(", ", all) + ".");
-        new PerformancePage(Path.of(".."))
-                .checkMarkers(all.stream().filter(Section::isInManual).toList());
     }
 
     @Test
-    void theChartIsUsualAndTheDistanceIsNot() throws IOException {
-        BenchmarkOptions both = parse("distance", "chart");
+    void theChartStandsForItsSectionsAndTheDistanceIsNotUsual() {
+        BenchmarkOptions both = parse("distance", "chart", "start");
 
-        assertThat(parse().wholeSections()).containsExactly("chart");
-        assertThat(parse("tls").wholeSections()).isEmpty();
-        assertThat(both.wholeSections()).containsExactly("chart", "distance");
-        assertThat(both.sections()).isEmpty();
-        new PerformancePage(Path.of("..")).checkMarkers(both.wholeSections());
+        assertThat(parse().wholeSections()).isEmpty();
+        assertThat(both.wholeSections()).containsExactly("distance");
+        assertThat(both.sections()).extracting(Section::name).containsExactlyInAnyOrderElementsOf(Headlines.SECTIONS);
     }
 
     @Test
@@ -65,7 +61,6 @@ class BenchmarkOptionsTest {
         assertThat(part)
                 .isEqualTo(
                         new NetworkOptions(part.faults(), false, List.of(Layout.SEPARATE), true, false, false, null));
-        new PerformancePage(Path.of("..")).checkMarkers(List.of("network"));
     }
 
     @Test

@@ -7,7 +7,7 @@ import java.util.Map;
 
 /** One producer with default settings writes 100 {@link Orders} a second to 12 partitions. */
 public final class LightLoad implements MeasuredLoad {
-    private static final int PER_SECOND = 100;
+    public static final int PER_SECOND = 100;
     private static final int WARM_UP_PER_SECOND = 2_000;
 
     private final MeasuredCluster cluster;
@@ -29,10 +29,7 @@ public final class LightLoad implements MeasuredLoad {
     public Turn turn() throws Exception {
         Stopwatch watch = cluster.stopwatch();
         write(PER_SECOND, turnSeconds);
-        String floor = "CPU of plain replication, cores";
-        return figures(watch.stop())
-                .value(floor, PlainReplication.cores(cluster.scratch(), cluster.size(), PER_SECOND))
-                .withoutRatio(floor);
+        return figures(watch.stop());
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.highwater.benchmark.load;
 
+import io.highwater.benchmark.measure.Turn;
+import io.highwater.benchmark.nodes.MeasuredCluster;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
@@ -23,13 +25,32 @@ import org.apache.kafka.common.utils.Utils;
  * The least that replication costs on this machine. A thread gets each record over loopback, appends it to a file, passes
  * it to followers that do the same, and responds when they have. Nothing is parsed or checked.
  */
-final class PlainReplication {
+public final class PlainReplication {
     private static final int RECORD_BYTES = 400;
+    private static final int WARM_UP_RECORDS = 5_000;
+    private static final String FIGURE = "CPU of plain replication, cores";
 
     private PlainReplication() {}
 
+    /** The load, with its floor as one more figure. That is measured now. */
+    public static MeasuredLoad beside(MeasuredLoad load, MeasuredCluster cluster, int perSecond) throws Exception {
+        cores(cluster.scratch(), cluster.size(), WARM_UP_RECORDS);
+        double floor = cores(cluster.scratch(), cluster.size(), perSecond);
+        return new MeasuredLoad() {
+            @Override
+            public Turn turn() throws Exception {
+                return load.turn().value(FIGURE, floor).withoutRatio(FIGURE);
+            }
+
+            @Override
+            public void verify() throws Exception {
+                load.verify();
+            }
+        };
+    }
+
     /** The CPU of leader and followers during one second at this rate. */
-    static double cores(Path directory, int replicas, int perSecond) throws Exception {
+    private static double cores(Path directory, int replicas, int perSecond) throws Exception {
         ExecutorService threads = Executors.newFixedThreadPool(replicas);
         List<SocketChannel> senders = new ArrayList<>();
         List<Future<Long>> cpuNanos = new ArrayList<>();

@@ -17,8 +17,11 @@ public final class SustainedLoad implements MeasuredLoad {
     private static final int PARTITIONS = 12;
     private static final long WARM_UP_MS = 20_000;
 
+    /** For a new topic and producer on brokers that are warm. */
+    private static final long SETTLE_MS = 5_000;
+
     /** The warm-up is not repeated if the replicas would then have more. */
-    private static final long MAX_BYTES = 22_000_000_000L;
+    private static final long MAX_BYTES = 16_000_000_000L;
 
     private static final String FLOOR = "p99 of plain writes, ms";
     private static final long FLOOR_MS = 10_000;
@@ -43,30 +46,16 @@ public final class SustainedLoad implements MeasuredLoad {
     @Override
     public Turn turn() throws Exception {
         CountingWriter writer = newWriter();
+        if (!isFirst()) {
+            run(writer, SETTLE_MS);
+            return measure(writer);
+        }
         double freeSeconds = MAX_BYTES / ((double) perSecond * CountingWriter.KIB * cluster.size()) - seconds;
         Turn.warmUp((int) (freeSeconds * 1000 / WARM_UP_MS), () -> run(writer, WARM_UP_MS));
         Turn turn = measure(writer);
-        if (!isFirst()) {
-            return turn;
-        }
         long bytesPerSecond = (long) perSecond * CountingWriter.KIB * cluster.size();
         Histogram floor = PlainWrites.floor(cluster.scratch().resolve("floor"), bytesPerSecond, FLOOR_MS);
         return turn.percentile(FLOOR, floor, 99).withoutRatio(FLOOR);
-    }
-
-    /** This load with one warm-up of the given length, and without plain writes. */
-    public MeasuredLoad brief(double warmUpSeconds) {
-        return new MeasuredLoad() {
-            @Override
-            public Turn turn() throws Exception {
-                CountingWriter writer = newWriter();
-                run(writer, (long) (warmUpSeconds * 1000));
-                return measure(writer);
-            }
-
-            @Override
-            public void verify() {}
-        };
     }
 
     /** Each turn has counted its records. */

@@ -1,5 +1,6 @@
 package io.highwater.benchmark.measure;
 
+import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -9,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * One figure of both clusters, over all their turns.
  *
- * @param interval the 95 % confidence interval of the ratio; null if there were too few turns
+ * @param interval the 95 % confidence interval of the ratio. With too few turns for that, the lowest and the highest
+ *     ratio of a pair of turns; null with one turn
  */
 public record Estimate(
         double baseline, double highwater, @Nullable Interval interval) {
@@ -31,6 +33,11 @@ public record Estimate(
                     .toArray();
             int tail = RESAMPLES / 40;
             interval = new Interval(ratios[tail], ratios[RESAMPLES - 1 - tail]);
+        } else if (turns > 1) {
+            DoubleSummaryStatistics pairs = IntStream.range(0, turns)
+                    .mapToDouble(turn -> pool(figure, highwater, turn) / pool(figure, baseline, turn))
+                    .summaryStatistics();
+            interval = new Interval(pairs.getMin(), pairs.getMax());
         }
         int[] all = IntStream.range(0, turns).toArray();
         return new Estimate(pool(figure, baseline, all), pool(figure, highwater, all), interval);
@@ -40,7 +47,7 @@ public record Estimate(
         return highwater / baseline;
     }
 
-    private static double pool(String figure, List<Turn> turns, int[] indexes) {
+    private static double pool(String figure, List<Turn> turns, int... indexes) {
         return IntStream.of(indexes)
                 .mapToObj(index -> turns.get(index).reading(figure))
                 .reduce(Reading::plus)

@@ -1,10 +1,11 @@
 package io.highwater.benchmark.report;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
 /** Draws groups of bars as SVG. It has its own background, so it is legible even if the page has the other theme. */
-record BarChart(List<Panel> panels, String baseline, String machine) {
+record BarChart(List<Panel> panels, String baseline, List<String> machines) {
     private static final int WIDTH = 840;
     private static final int MARGIN = 28;
     private static final int TOP = 88;
@@ -81,10 +82,14 @@ record BarChart(List<Panel> panels, String baseline, String machine) {
         String notWarm = description().contains(FigureRow.NOT_WARM)
                 ? " " + FigureRow.NOT_WARM + " JIT compilers still busy."
                 : "";
-        return List.of(
-                "Shorter is better. Each bar is the median of three runs of bin/benchmark chart. Default settings unless stated.",
-                "In the runs of Memory and Disk, both have log.flush.scheduler.interval.ms=200, which Kafka needs for flush.ms.",
-                machine + "." + notWarm);
+        List<String> notes = new ArrayList<>(
+                List.of(
+                        "Shorter is better. The figures are those of the manual's tables. Default settings unless stated."
+                                + notWarm,
+                        "In the runs of Memory and Disk, both have log.flush.scheduler.interval.ms=200, which Kafka needs for flush.ms."));
+        notes.add("Start, Latency and Failover have their logs in memory if there is room.");
+        notes.addAll(machines);
+        return notes;
     }
 
     private static String draw(Panel panel, int x, int y) {

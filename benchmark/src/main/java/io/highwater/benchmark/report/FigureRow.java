@@ -4,12 +4,8 @@ import io.highwater.benchmark.measure.Alternation;
 import io.highwater.benchmark.measure.Estimate;
 import io.highwater.benchmark.measure.Turn;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.Function;
-import java.util.stream.IntStream;
 
 /** One row of a table, as it is printed. */
 public record FigureRow(String scenario, String figure, String baseline, String highwater, String ratio) {
@@ -21,7 +17,8 @@ public record FigureRow(String scenario, String figure, String baseline, String 
         for (String figure : rounds.baseline().get(0).figures()) {
             Estimate estimate = Estimate.of(figure, rounds.baseline(), rounds.highwater());
             Estimate.Interval interval = estimate.interval();
-            String spread = interval == null ? "" : range(interval.low(), interval.high());
+            String spread =
+                    interval == null || !Double.isFinite(interval.high()) ? "" : range(interval.low(), interval.high());
             if (!rounds.baseline().get(0).hasRatio(figure)) {
                 rows.add(
                         new FigureRow(scenario, figure, number(estimate.baseline()), number(estimate.highwater()), ""));
@@ -44,14 +41,6 @@ public record FigureRow(String scenario, String figure, String baseline, String 
                 .toList();
     }
 
-    /** Of an odd number of runs that have the same rows. Behind the ratio stand the lowest and highest of one run. */
-    public static List<FigureRow> medians(List<List<FigureRow>> runs) {
-        return IntStream.range(0, runs.get(0).size())
-                .mapToObj(
-                        index -> median(runs.stream().map(run -> run.get(index)).toList()))
-                .toList();
-    }
-
     /** At least three significant digits. */
     public static String number(double value) {
         return String.format(Locale.ROOT, value >= 100 || value == 0 ? "%,.0f" : "%.3g", value);
@@ -59,27 +48,6 @@ public record FigureRow(String scenario, String figure, String baseline, String 
 
     static double value(String cell) {
         return Double.parseDouble(cell.replace(NOT_WARM, "").replace(",", ""));
-    }
-
-    private static FigureRow median(List<FigureRow> rows) {
-        String baseline = median(rows, FigureRow::baseline);
-        String highwater = median(rows, FigureRow::highwater);
-        String ratio = "";
-        if (rows.stream().noneMatch(row -> row.ratio.isEmpty())) {
-            DoubleSummaryStatistics each = rows.stream()
-                    .mapToDouble(row -> value(row.highwater) / value(row.baseline))
-                    .summaryStatistics();
-            ratio = factor(value(highwater) / value(baseline)) + range(each.getMin(), each.getMax());
-        }
-        return new FigureRow(rows.get(0).scenario, rows.get(0).figure, baseline, highwater, ratio);
-    }
-
-    private static String median(List<FigureRow> rows, Function<FigureRow, String> cell) {
-        return rows.stream()
-                .map(cell)
-                .sorted(Comparator.comparingDouble(FigureRow::value))
-                .toList()
-                .get(rows.size() / 2);
     }
 
     private static String range(double low, double high) {

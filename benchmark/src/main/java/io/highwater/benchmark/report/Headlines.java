@@ -4,32 +4,48 @@ import io.highwater.benchmark.report.BarChart.Bar;
 import io.highwater.benchmark.report.BarChart.Panel;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
 
 /** Chooses the rows of the README's chart. In each, less is better. */
-final class Headlines {
+public final class Headlines {
+    /** On the command line, it stands for the {@link #SECTIONS}. */
+    public static final String NAME = "chart";
+
+    public static final List<String> SECTIONS = List.of("start", "disk", "light", "replicas", "failover");
+
     private static final String KAFKA = "Kafka";
-    private static final String SUSTAINED = "one node, 100,000 records/s";
+    private static final String SUSTAINED = "100,000 records/s";
 
     private Headlines() {}
 
-    static BarChart chart(FigureTable table) {
-        FigureRow start = row(table, "one node starts", "time, s");
-        FigureRow memory = row(table, SUSTAINED, "memory, MiB");
-        FigureRow cpu = row(table, "lz4, 300 partitions", "CPU, cores");
-        FigureRow latency = row(table, "three replicas, 1,000 records/s", "p99, ms");
-        FigureRow failover = row(table, "leader killed", "wait, s");
-        FigureRow disk = row(table, SUSTAINED, "p99, ms");
+    /** @param tables by section */
+    static BarChart chart(Map<String, FigureTable> tables) {
+        FigureRow start = row(tables, "start", "first record", "time, s");
+        FigureRow memory = row(tables, "disk", SUSTAINED, "memory, MiB");
+        FigureRow cpu = row(tables, "light", "100 records/s, the first", "CPU with JIT, cores");
+        FigureRow latency = row(tables, "replicas", "1,000 records/s", "p99, ms");
+        FigureRow failover = row(tables, "failover", "leader killed", "wait, s");
+        FigureRow disk = row(tables, "disk", SUSTAINED, "p99, ms");
         Bar flushed = new Bar(
                 "Kafka, flush.ms=200",
-                row(table, "the same with flush.ms=200", "p99, ms").baseline());
+                row(tables, "disk", "flush.ms=200", "p99, ms").baseline());
         List<Panel> panels = List.of(
                 panel("Start", "until the first acknowledged record", start, KAFKA),
                 panel("Memory", "one node at 100 MB/s, default heaps", memory, "Kafka, -Xms1G"),
-                panel("CPU", "500 lz4 records/s to 300 partitions, three replicas", cpu, KAFKA),
+                panel("CPU", "three new nodes at 100 records/s, with JIT", cpu, KAFKA),
                 panel("Latency", "p99 at 1,000 records/s, three replicas", latency, KAFKA),
                 panel("Failover", "longest write when a leader is killed", failover, KAFKA),
                 panel("Disk", "p99 of writes, one node at 100 MB/s", disk, KAFKA, flushed));
-        return new BarChart(panels, table.baseline(), table.machine());
+        String baseline =
+                tables.values().stream().map(FigureTable::baseline).distinct().collect(Collectors.joining(" and "));
+        // Without the file system, which differs between the sections.
+        List<String> machines = tables.values().stream()
+                .map(table -> table.machine().replaceFirst(", [^,]*$", "."))
+                .distinct()
+                .toList();
+        return new BarChart(panels, baseline, machines);
     }
 
     private static Panel panel(String title, String detail, FigureRow row, String kafkaLabel, Bar... moreOfKafka) {
@@ -39,8 +55,8 @@ final class Headlines {
         return new Panel(title, detail, row.figure().substring(row.figure().lastIndexOf(' ') + 1), bars);
     }
 
-    private static FigureRow row(FigureTable table, String scenarioStart, String figure) {
-        return table.rows().stream()
+    private static FigureRow row(Map<String, FigureTable> tables, String section, String scenarioStart, String figure) {
+        return Objects.requireNonNull(tables.get(section)).rows().stream()
                 .filter(row ->
                         row.scenario().startsWith(scenarioStart) && row.figure().equals(figure))
                 .findFirst()

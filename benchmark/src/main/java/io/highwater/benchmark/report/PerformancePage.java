@@ -2,16 +2,15 @@ package io.highwater.benchmark.report;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
-/** Puts a table into the page that has its markers, and draws the README's chart from one of them. */
+/** Puts a table into the page that has its markers, and draws the README's chart from the tables of the manual. */
 public final class PerformancePage {
-    public static final String PAGE = "docs/concepts/performance.md";
-    static final String OTHER_FIGURES = "docs/reference/figures.md";
+    static final List<String> PAGES = List.of("docs/concepts/performance.md", "docs/reference/figures.md");
     static final String CHART = "docs/images/performance.svg";
-
-    /** The section whose table the chart is drawn from. */
-    public static final String CHART_SECTION = "chart";
 
     private final Path home;
 
@@ -19,44 +18,39 @@ public final class PerformancePage {
         this.home = home;
     }
 
-    /** Fails now if the results of these sections would have no place. */
-    public void checkMarkers(List<String> sections) throws IOException {
-        for (String section : sections) {
-            block(section).read();
+    /** Returns false if the manual has no table of this section. */
+    public boolean write(String section, FigureTable table) throws IOException {
+        Optional<MarkedBlock> block = block(section);
+        if (block.isPresent()) {
+            block.get().write(table.markdown());
         }
-        readme().read();
-    }
-
-    public void write(String section, FigureTable table) throws IOException {
-        block(section).write(table.markdown());
-        if (section.equals(CHART_SECTION)) {
-            BarChart chart = Headlines.chart(table);
+        if (Headlines.SECTIONS.contains(section)) {
+            BarChart chart = chart();
             MarkedBlock.replace(home.resolve(CHART), chart.svg());
-            readme().write("![" + chart.description() + "](" + CHART + ")\n");
+            new MarkedBlock(home.resolve("README.md"), Headlines.NAME)
+                    .write("![" + chart.description() + "](" + CHART + ")\n");
         }
+        return block.isPresent();
     }
 
-    /** For a section that has tables of its own kind. */
-    public void write(String section, String markdown) throws IOException {
-        block(section).write(markdown);
+    BarChart chart() throws IOException {
+        Map<String, FigureTable> tables = new LinkedHashMap<>();
+        for (String section : Headlines.SECTIONS) {
+            MarkedBlock block = block(section)
+                    .orElseThrow(() -> new IOException(
+                            "the chart needs the line " + MarkedBlock.firstLine(section) + " in one of " + PAGES));
+            tables.put(section, FigureTable.parse(block.read()));
+        }
+        return Headlines.chart(tables);
     }
 
-    /** The page that has the markers of this section, relative to the checkout. */
-    public String pageOf(String section) throws IOException {
-        for (String page : List.of(PAGE, OTHER_FIGURES)) {
-            if (new MarkedBlock(home.resolve(page), section).exists()) {
-                return page;
+    private Optional<MarkedBlock> block(String section) throws IOException {
+        for (String page : PAGES) {
+            MarkedBlock block = new MarkedBlock(home.resolve(page), section);
+            if (block.exists()) {
+                return Optional.of(block);
             }
         }
-        throw new IOException(
-                "neither " + PAGE + " nor " + OTHER_FIGURES + " has the line " + MarkedBlock.firstLine(section));
-    }
-
-    private MarkedBlock block(String section) throws IOException {
-        return new MarkedBlock(home.resolve(pageOf(section)), section);
-    }
-
-    private MarkedBlock readme() {
-        return new MarkedBlock(home.resolve("README.md"), "chart");
+        return Optional.empty();
     }
 }

@@ -25,8 +25,10 @@ class EstimateTest {
     }
 
     @Test
-    void fewTurnsGiveNoInterval() {
-        assertThat(Estimate.of("x", turns(1, 1), turns(2, 2)).interval()).isNull();
+    void fewTurnsGiveTheRangeOfTheirPairs() {
+        assertThat(Estimate.of("x", turns(1, 4, 2), turns(2, 2, 2)).interval())
+                .isEqualTo(new Estimate.Interval(0.5, 2));
+        assertThat(Estimate.of("x", turns(1), turns(2)).interval()).isNull();
     }
 
     @Test

@@ -1,16 +1,17 @@
 package io.highwater.benchmark.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.highwater.benchmark.measure.Alternation;
 import io.highwater.benchmark.measure.Stopwatch;
 import io.highwater.benchmark.measure.Turn;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
+import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,44 +21,52 @@ class PerformancePageTest {
     private PerformancePage page;
 
     @BeforeEach
-    void writeEmptyDocuments(@TempDir Path directory) throws IOException {
+    void copyTheDocuments(@TempDir Path directory) throws IOException {
         home = directory;
         page = new PerformancePage(home);
-        Files.createDirectories(home.resolve("docs/images"));
-        Files.createDirectories(home.resolve(PerformancePage.PAGE).getParent());
-        Files.writeString(home.resolve("README.md"), block("chart"));
-        Files.writeString(
-                home.resolve(PerformancePage.PAGE),
-                block("one-node") + block("start") + block("failover") + block("disk"));
-        Files.createDirectories(home.resolve(PerformancePage.OTHER_FIGURES).getParent());
-        Files.writeString(home.resolve(PerformancePage.OTHER_FIGURES), block("scrub") + block("network"));
+        for (String file : List.of(
+                "README.md", PerformancePage.CHART, PerformancePage.PAGES.get(0), PerformancePage.PAGES.get(1))) {
+            Files.createDirectories(home.resolve(file).getParent());
+            Files.copy(Path.of("..", file), home.resolve(file));
+        }
     }
 
     @Test
-    void aTableGoesToThePageThatHasItsMarkers() throws IOException {
-        String main = Files.readString(home.resolve(PerformancePage.PAGE));
-
-        page.write("scrub", table("produce", "MB/s", 9, 8));
-        page.write("network", "| a broker is killed |\n");
-
-        assertThat(page.pageOf("scrub")).isEqualTo(PerformancePage.OTHER_FIGURES);
-        assertThat(Files.readString(home.resolve(PerformancePage.OTHER_FIGURES)))
-                .containsSubsequence("| MB/s | 9.00† | 8.00 |", "About network", "| a broker is killed |");
-        assertThat(home.resolve(PerformancePage.PAGE)).hasContent(main);
+    void theReadmeShowsTheFiguresOfTheManual() throws IOException {
+        assertThat(home.resolve(PerformancePage.CHART))
+                .usingCharset(StandardCharsets.UTF_8)
+                .hasContent(page.chart().svg());
+        assertThat(Files.readString(home.resolve("README.md")))
+                .containsIgnoringNewLines(page.chart().description());
     }
 
     @Test
-    void aSectionReplacesOnlyItsOwnTable() throws IOException {
-        page.write("start", table("first record", "time, s", 9, 8));
+    void eachTableOfTheManualNamesItsVersion() throws IOException {
+        assertThat(manual().lines().filter(line -> line.contains("; other load ")))
+                .isNotEmpty()
+                .allMatch(line -> line.matches(".*`: Highwater \\d.*"));
+    }
+
+    @Test
+    void aSectionReplacesItsOwnTableAndItsBars() throws Exception {
+        page.write("start", table("first record", "time, s", 9_876, 8));
         page.write("failover", table("leader killed", "wait, s", 10, 0.5));
 
-        page.write("start", table("first record", "time, s", 4, 2));
+        page.write("start", table("first record", "time, s", 1_550, 310));
 
-        assertThat(Files.readString(home.resolve(PerformancePage.PAGE)))
-                .startsWith(block("one-node"))
-                .endsWith(block("disk"))
-                .contains("| time, s | 4.00† | 2.00 | 0.50 (0.50–0.50) |", "| 10.0† | 0.500 |")
-                .doesNotContain("9.00");
+        assertThat(manual())
+                .contains("| time, s | 1,550† | 310 | 0.20 (0.20–0.20) |", "| 10.0† | 0.500 |")
+                .doesNotContain("9,876");
+        assertThat(Files.readString(home.resolve("README.md")))
+                .contains("Kafka: 1,550 s†; Highwater: 310 s.", "Highwater: 0.500 s.");
+        Path chart = home.resolve(PerformancePage.CHART);
+        assertThat(Files.readString(chart)).containsPattern("'highwater' .* width='31'.*\n.*310 s");
+        assertThat(DocumentBuilderFactory.newInstance()
+                        .newDocumentBuilder()
+                        .parse(chart.toFile())
+                        .getDocumentElement()
+                        .getTextContent())
+                .contains("Kafka 4.4.0", "† JIT", "R&D <1>");
     }
 
     @Test
@@ -68,9 +77,11 @@ class PerformancePageTest {
     }
 
     @Test
-    void aMissingMarkerIsNamed() {
-        assertThatThrownBy(() -> page.checkMarkers(List.of("tls")))
-                .hasMessageContainingAll(PerformancePage.PAGE, PerformancePage.OTHER_FIGURES, "<!--benchmark:tls-->");
+    void aSectionWithoutATableChangesNothing() throws IOException {
+        String before = manual();
+
+        assertThat(page.write("scrub", table("produce", "MB/s", 9, 8))).isFalse();
+        assertThat(manual()).isEqualTo(before);
     }
 
     private static FigureTable table(String scenario, String figure, double kafka, double highwater) {
@@ -82,7 +93,8 @@ class PerformancePageTest {
                 "Kafka 4.4.0", FigureRow.of(scenario, rounds), "bin/benchmark", "R&D <1>, 2 cores", 0.25);
     }
 
-    private static String block(String name) {
-        return "About " + name + "\n<!--benchmark:" + name + "-->\n<!--/benchmark:" + name + "-->\n";
+    private String manual() throws IOException {
+        return Files.readString(home.resolve(PerformancePage.PAGES.get(0)))
+                + Files.readString(home.resolve(PerformancePage.PAGES.get(1)));
     }
 }
