@@ -87,6 +87,37 @@ class DynamicQuorumTest {
         }
     }
 
+    @Test
+    void thePauseBetweenTwoNoOpRecordsIsNoMetadataLag() {
+        try (TestNode first =
+                        TestNode.combined(1, directory.resolve("1")).start().unfenced();
+                TestNode second = TestNode.broker(
+                                2, directory.resolve("2"), first.identity.clusterId(), first.listener.port(), Map.of())
+                        .start()) {
+            await().untilAsserted(() -> {
+                for (TestNode node : List.of(first, second)) {
+                    double appliedAtMs = metric(node, "last_applied_record_timestamp");
+                    double ageMs = (double) SteadyTime.INSTANCE.milliseconds() - appliedAtMs;
+                    assertThat(appliedAtMs).isPositive();
+                    assertThat(metric(node, "last_applied_record_lag_ms")).isLessThan(ageMs - 500);
+                    assertThat(metric(node, "last_applied_record_timestamp")).isEqualTo(appliedAtMs);
+                }
+            });
+
+            first.kill();
+
+            await().until(() -> metric(second, "last_applied_record_lag_ms") > 1_000);
+        }
+    }
+
+    private static double metric(TestNode node, String ending) {
+        return node.controlPlane.measurements().stream()
+                .filter(each -> each.name().endsWith(ending))
+                .findFirst()
+                .orElseThrow()
+                .value();
+    }
+
     private static List<Integer> voters(TestNode node) {
         DescribeQuorumRequestData request = new DescribeQuorumRequestData()
                 .setTopics(List.of(new DescribeQuorumRequestData.TopicData()

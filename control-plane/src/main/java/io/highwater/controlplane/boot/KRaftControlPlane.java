@@ -318,7 +318,10 @@ public final class KRaftControlPlane implements ControlPlane {
         Running parts = parts();
         List<Measurement> all = Measurements.of(metrics, controllerMetrics);
         boolean ignoresStaticVoters = parts != null && parts.quorum.ignoresStaticVoters();
-        MetadataMeasurements.addTo(all, images, faults.survived(), ignoresStaticVoters);
+        long maxLagMs = parts == null
+                ? Long.MAX_VALUE
+                : parts.quorum.msSinceUpToDate(images.image().offset());
+        MetadataMeasurements.addTo(all, images, faults.survived(), ignoresStaticVoters, maxLagMs);
         return all;
     }
 

@@ -17,24 +17,31 @@ final class MetadataMeasurements {
     private static final String IGNORED_STATIC_VOTERS =
             "1 if controller.quorum.voters is set, but the quorum has written down who votes";
 
+    private static final String LAG_OF_CONTROLLER = "kafka_controller_kafkacontroller_lastappliedrecordlagms";
+
+    private static final String LAG =
+            "Age of the last applied record, but at most the time since this node last knew that it had applied all records";
+
     private MetadataMeasurements() {}
 
     /**
      * Adds them to what the library measures.
      *
      * @param errors faults that the node has survived
+     * @param maxLagMs since the node was last up to date. NoOp records are rarer than Kafka's, and the pause between
+     *     two must not fire an alert that was written for Kafka
      */
-    static void addTo(List<Measurement> all, ImagePublisher images, long errors, boolean ignoresStaticVoters) {
+    static void addTo(
+            List<Measurement> all, ImagePublisher images, long errors, boolean ignoresStaticVoters, long maxLagMs) {
         long appliedMs = images.appliedRecordMs();
         all.add(gauge(
                 "last_applied_record_timestamp",
                 appliedMs,
                 "When the controller wrote the last metadata record that this node has taken"));
-        all.add(
-                gauge(
-                        "last_applied_record_lag_ms",
-                        appliedMs < 0 ? 0 : Math.max(0, SteadyTime.INSTANCE.milliseconds() - appliedMs),
-                        "Age of the last applied record; the controller writes one every metadata.max.idle.interval.ms at least"));
+        all.add(gauge(
+                "last_applied_record_lag_ms",
+                appliedMs < 0 ? 0 : Math.max(0, Math.min(maxLagMs, SteadyTime.INSTANCE.milliseconds() - appliedMs)),
+                LAG));
         all.add(gauge(
                 "last_applied_record_offset",
                 images.image().offset(),
@@ -46,6 +53,10 @@ final class MetadataMeasurements {
         all.add(gauge("ignored_static_voters", ignores, IGNORED_STATIC_VOTERS));
         all.replaceAll(each -> each.name().equals(OF_CONTROLLER)
                 ? Measurement.of(OF_CONTROLLER, Kind.GAUGE, Map.of(), (double) ignores, IGNORED_STATIC_VOTERS)
+                : each);
+        all.replaceAll(each -> each.name().equals(LAG_OF_CONTROLLER)
+                ? Measurement.of(
+                        LAG_OF_CONTROLLER, Kind.GAUGE, Map.of(), Math.min((double) maxLagMs, each.value()), LAG)
                 : each);
     }
 

@@ -1,6 +1,9 @@
 package io.highwater.controlplane.quorum;
 
 import io.highwater.controlplane.QuorumState;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 final class CatchUp {
     private final long fetchTimeoutMs;
     private volatile @Nullable Contact contact;
+
+    /** The last two high watermarks, because the newer one may be about to be applied. Guarded by this. */
+    private final NavigableMap<Long, Long> nanosByHighWatermark = new TreeMap<>();
 
     /**
      * Responses of one leader without a long pause between them.
@@ -25,6 +31,7 @@ final class CatchUp {
 
     /** A leader has answered a fetch. Its high watermark is negative until a majority follows it. One thread. */
     void onFetched(int leaderId, long highWatermark, long nowNanos) {
+        onHighWatermark(highWatermark, nowNanos);
         Contact before = contact;
         if (highWatermark < 0) {
             contact = null;
@@ -33,6 +40,24 @@ final class CatchUp {
         } else {
             contact = new Contact(leaderId, highWatermark, nowNanos);
         }
+    }
+
+    /** The leader, which may be this node, has this high watermark now; negative if it has none. */
+    synchronized void onHighWatermark(long highWatermark, long nowNanos) {
+        if (highWatermark >= 0) {
+            nanosByHighWatermark.put(highWatermark, nowNanos);
+        }
+        if (nanosByHighWatermark.size() > 2) {
+            nanosByHighWatermark.pollFirstEntry();
+        }
+    }
+
+    /** Since a leader last had no committed record after this offset; {@link Long#MAX_VALUE} if that is not known. */
+    synchronized long msSinceUpToDate(long appliedOffset, long nowNanos) {
+        Map.Entry<Long, Long> reached = nanosByHighWatermark.floorEntry(appliedOffset + 1);
+        return reached == null
+                ? Long.MAX_VALUE
+                : Math.max(0, TimeUnit.NANOSECONDS.toMillis(nowNanos - reached.getValue()));
     }
 
     /** Why the follower has not caught up; null if it has. */

@@ -87,6 +87,7 @@ public final class QuorumNode {
     private final MetadataLog log;
     private final EarlyElection earlyElection;
     private final CatchUp catchUp;
+    private final long maxIdleNanos;
     private final RaftChannel channel;
     private final KafkaRaftClient<ApiMessageAndVersion> client;
     private final Thread thread;
@@ -139,6 +140,7 @@ public final class QuorumNode {
                 executor,
                 this::leader,
                 this::standForElection);
+        this.maxIdleNanos = config.maxIdleNs().orElse(0);
         this.catchUp = new CatchUp(config.quorum().fetchTimeoutMs());
         this.channel = new RaftChannel(
                 clients.client("quorum", 1, config.quorum().requestTimeoutMs()),
@@ -267,6 +269,9 @@ public final class QuorumNode {
                 warnOfUnlistedVoters();
                 client.poll();
                 polledAtNanos = System.nanoTime();
+                if (leader().isLeader(settings.nodeId())) {
+                    catchUp.onHighWatermark(highWatermark().orElse(-1), polledAtNanos);
+                }
             }
         } catch (ClusterAuthorizationException refused) {
             faults.fatal("metadata quorum").handleFault(channel.lastRefusal().orElse(refused.toString()));
@@ -316,6 +321,11 @@ public final class QuorumNode {
             return appliedOffset >= 0 ? null : "it is reading the metadata log";
         }
         return catchUp.whyBehind(appliedOffset, System.nanoTime());
+    }
+
+    /** See {@link CatchUp#msSinceUpToDate}. The only voter may sleep until its next NoOp record, which does not count. */
+    public long msSinceUpToDate(long appliedOffset) {
+        return catchUp.msSinceUpToDate(appliedOffset, System.nanoTime() - (isOnlyVoter() ? maxIdleNanos : 0));
     }
 
     /** Unlike {@link #leader}, not a controller that has gone. See {@link QuorumState#activeController}. */

@@ -10,6 +10,18 @@ class CatchUpTest {
     private final CatchUp catchUp = new CatchUp(2_000);
 
     @Test
+    void lagCountsFromTheLastResponseWhoseRecordsAreAllApplied() {
+        catchUp.onFetched(1, 100, 0);
+        catchUp.onFetched(1, 100, 4 * SECOND);
+        catchUp.onFetched(1, 101, 5 * SECOND);
+        catchUp.onFetched(2, -1, 6 * SECOND);
+
+        assertThat(catchUp.msSinceUpToDate(100, 7 * SECOND)).isEqualTo(2_000);
+        assertThat(catchUp.msSinceUpToDate(99, 7 * SECOND)).isEqualTo(3_000);
+        assertThat(catchUp.msSinceUpToDate(98, 7 * SECOND)).isEqualTo(Long.MAX_VALUE);
+    }
+
+    @Test
     void aFollowerNeedsALeaderThatAMajorityFollows() {
         assertThat(catchUp.whyBehind(99, 0)).contains("no leader");
 

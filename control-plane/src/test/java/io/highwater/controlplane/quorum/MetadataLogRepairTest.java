@@ -22,6 +22,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordingFile;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.LeaderChangeMessage;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -259,18 +261,27 @@ class MetadataLogRepairTest {
     }
 
     @Test
-    void anIdleLeaderUsesItsDiskBeforeItSaysThatThereIsNothingNew() {
-        withLog(NO_LEADER, opened -> {
-            opened.log().flush(false);
-            File flushed = directory.resolve(FlushedEnd.FILE).toFile();
-            assertThat(flushed.setLastModified(0)).isTrue();
+    void anIdleLeaderSyncsAFileBeforeItSaysThatThereIsNothingNew(@TempDir Path scratch) throws IOException {
+        File flushed = directory.resolve(FlushedEnd.FILE).toFile();
+        try (Recording syncs = new Recording()) {
+            syncs.enable("jdk.FileForce").withoutThreshold();
+            withLog(NO_LEADER, opened -> {
+                opened.log().flush(false);
+                assertThat(flushed.setLastModified(0)).isTrue();
 
-            await().untilAsserted(() -> {
-                opened.log().read(END.offset(), Isolation.UNCOMMITTED, 1);
-                assertThat(flushed.lastModified()).isPositive();
-                assertThat(FlushedEnd.read(directory)).contains(END);
+                syncs.start();
+                await().untilAsserted(() -> {
+                    opened.log().read(END.offset(), Isolation.UNCOMMITTED, 1);
+                    assertThat(flushed.lastModified()).isPositive();
+                });
+                syncs.stop();
             });
-        });
+            syncs.dump(scratch.resolve("syncs.jfr"));
+        }
+
+        assertThat(RecordingFile.readAllEvents(scratch.resolve("syncs.jfr")))
+                .anyMatch(sync -> flushed.getPath().equals(sync.getString("path")));
+        assertThat(FlushedEnd.read(directory)).contains(END);
     }
 
     /** Four batches of one record. */
