@@ -1,6 +1,5 @@
 package io.highwater.broker.inspection;
 
-import java.util.Comparator;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -11,9 +10,6 @@ import org.jspecify.annotations.Nullable;
  * @param partition its index, from 0
  */
 public record PartitionName(String topic, int partition) implements Comparable<PartitionName> {
-    private static final Comparator<PartitionName> ORDER =
-            Comparator.comparing(PartitionName::topic).thenComparingInt(PartitionName::partition);
-
     /** Refuses what JSON without a topic becomes. */
     public PartitionName {
         requireTopic(topic);
@@ -41,7 +37,7 @@ public record PartitionName(String topic, int partition) implements Comparable<P
 
     @Override
     public int compareTo(PartitionName other) {
-        return ORDER.compare(this, other);
+        return topic.equals(other.topic) ? Integer.compare(partition, other.partition) : topic.compareTo(other.topic);
     }
 
     @Override

@@ -27,6 +27,7 @@ import io.highwater.coordination.runtime.StateTopic;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -220,20 +221,17 @@ record Evidence(
 
     /** The partitions that a group subscribes or has offsets in. */
     static Set<PartitionName> partitions(ClusterImage image, GroupDetails group) {
-        Set<PartitionName> names = new TreeSet<>();
-        group.group().committed().forEach(each -> names.add(new PartitionName(each.topic(), each.partition())));
-        group.topics().forEach(topic -> names.addAll(partitions(image, topic)));
-        return names;
+        return offsets(image, group).keySet();
     }
 
     /** The committed offset in each of those partitions, or -1. */
     static Map<PartitionName, Long> offsets(ClusterImage image, GroupDetails group) {
-        Map<PartitionName, Long> offsets = new TreeMap<>();
-        partitions(image, group).forEach(name -> offsets.put(name, -1L));
+        Map<PartitionName, Long> offsets = new HashMap<>();
+        group.topics().forEach(topic -> partitions(image, topic).forEach(name -> offsets.put(name, -1L)));
         group.group()
                 .committed()
                 .forEach(each -> offsets.put(new PartitionName(each.topic(), each.partition()), each.offset()));
-        return offsets;
+        return new TreeMap<>(offsets); // sorted once, because comparing long names is slow
     }
 
     static List<PartitionName> partitions(ClusterImage image, String topic) {
