@@ -152,6 +152,7 @@ final class BusyNode implements AutoCloseable {
             group.share.max.session.timeout.ms=%2$d
             group.streams.session.timeout.ms=%2$d
             group.streams.max.session.timeout.ms=%2$d
+            highwater.metrics.dialects=j
             highwater.http.token=%3$s
             """.formatted(users, HOUR_MS, TOKEN), overrides);
         process.start();

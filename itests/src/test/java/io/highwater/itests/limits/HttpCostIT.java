@@ -135,10 +135,7 @@ class HttpCostIT {
                     .repeat(ahead)
                     .getBytes(ISO_8859_1));
 
-            await().atMost(TIMEOUT)
-                    .pollInSameThread()
-                    .pollDelay(Duration.ZERO)
-                    .until(() -> crowd.isAnswered(1_000) || answersFillTheirPool());
+            crowd.awaitAnswers(this::answersFillTheirPool);
             if (user.equals(ADMIN)) {
                 assertLittleIsHeld(asks.get(0));
             }
@@ -315,6 +312,7 @@ class HttpCostIT {
                         "super.users=User:admin",
                         "offsets.topic.replication.factor=1",
                         "offsets.topic.num.partitions=2",
+                        "highwater.metrics.dialects=j",
                         "highwater.step.enabled=true")
                 .build()
                 .node(1);

@@ -131,7 +131,7 @@ public final class MixedCluster extends ProcessCluster {
     }
 
     public static ConditionFactory eventually() {
-        return await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(50));
+        return await().atMost(TIMEOUT);
     }
 
     private long committed(String topic) throws ExecutionException, InterruptedException {

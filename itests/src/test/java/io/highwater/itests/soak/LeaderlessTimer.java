@@ -17,11 +17,11 @@ import org.apache.kafka.common.TopicPartitionInfo;
  * own thread.
  */
 final class LeaderlessTimer implements AutoCloseable {
-    private static final Duration EVERY = Duration.ofMillis(20);
     private static final long ANSWER_MS = 1_000;
 
     private final Admin admin;
     private final String topic;
+    private final Duration every;
     private final AtomicBoolean watching = new AtomicBoolean(true);
     private final Thread thread = new Thread(this::watch, "leader-watch");
     private final Map<Integer, Long> leaderlessSinceNs = new HashMap<>();
@@ -29,9 +29,10 @@ final class LeaderlessTimer implements AutoCloseable {
     private long answers;
 
     /** Starts to measure. */
-    LeaderlessTimer(String servers, String topic) {
+    LeaderlessTimer(String servers, String topic, Duration every) {
         this.admin = Admin.create(Map.of("bootstrap.servers", servers, "request.timeout.ms", "1000"));
         this.topic = topic;
+        this.every = every;
         thread.start();
     }
 
@@ -64,7 +65,7 @@ final class LeaderlessTimer implements AutoCloseable {
                         admin.describeTopics(List.of(topic)).allTopicNames().get(ANSWER_MS, TimeUnit.MILLISECONDS);
                 answers++;
                 descriptions.values().forEach(one -> one.partitions().forEach(this::look));
-                Thread.sleep(EVERY.toMillis());
+                Thread.sleep(every.toMillis());
             } catch (ExecutionException | TimeoutException e) {
                 // The broker is stopping: the client tries another one.
             } catch (InterruptedException e) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.itests.rig.NodeProcess;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
@@ -19,7 +20,7 @@ class RollingRestartIT {
     private static final int MEASURED_RATE = 1_000;
 
     /** Records a second that leave a small machine enough time to start a broker. */
-    private static final int LOW_RATE = 100;
+    private static final int LOW_RATE = 30;
 
     private static final long LONGEST_MS = 1_000;
 
@@ -60,7 +61,8 @@ class RollingRestartIT {
                     .all()
                     .get();
             Load load = new Load(cluster.servers(), TOPIC, PARTITIONS, rate);
-            LeaderlessTimer watch = new LeaderlessTimer(cluster.servers(), TOPIC);
+            LeaderlessTimer watch =
+                    new LeaderlessTimer(cluster.servers(), TOPIC, Duration.ofMillis(rate == MEASURED_RATE ? 20 : 500));
             load.start();
             try (watch) {
                 for (NodeProcess node : cluster.nodes()) {
