@@ -106,6 +106,14 @@
       </properties>
     </profile>
     <profile>
+      <!-- Only the tests with @Tag("mutation"): they break a rule on purpose, and check that a simulation notices. -->
+      <id>mutation</id>
+      <properties>
+        <groups>mutation</groups>
+        <test.skipped.tag />
+      </properties>
+    </profile>
+    <profile>
       <!-- Only the tests with @Tag("measure"), which need a quiet machine. -->
       <id>measure</id>
       <properties>
@@ -312,8 +320,8 @@
     <nullaway.version>0.13.7</nullaway.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
 
-    <!-- Tests that take more than about five seconds, or need more than a JDK; and limits of speed. -->
-    <test.skipped.tag>long,measure</test.skipped.tag>
+    <!-- Tests that take more than about five seconds, or need more than a JDK; limits of speed; and tests of the simulations. -->
+    <test.skipped.tag>long,measure,mutation</test.skipped.tag>
     <excludedGroups>${test.skipped.tag}</excludedGroups>
     <!-- The tests of a module share two JVMs, each class runs in one of them. -->
     <forkCount>2</forkCount>

@@ -19,7 +19,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage: [upgrade, takeover, older-kafka, applications, foreign, measure, soak, lifecycle, fuzz, coverage]
+        stage: [upgrade, takeover, older-kafka, applications, foreign, measure, soak, lifecycle, fuzz, mutation, coverage]
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
       - uses: actions/checkout@v7

@@ -9,7 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The simulation must fail if a rule is wrong: each {@link TransactionMutation} must be noticed. */
-@Tag("long")
+@Tag("mutation")
 class TransactionMutationTest {
     private static final int SEEDS = 100;
 

@@ -9,7 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The simulation must fail if a rule is wrong: each {@link Mutation} must be noticed. */
-@Tag("long")
+@Tag("mutation")
 class MutationTest {
     private static final int SEEDS = 100;
 

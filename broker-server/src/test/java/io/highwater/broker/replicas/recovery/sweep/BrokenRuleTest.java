@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * The sweep notices each {@link BrokenRule}. The search begins at the case that noticed it first;
  * {@code -Dhighwater.sweep.from=0} repeats the whole search.
  */
-@Tag("long")
+@Tag("mutation")
 class BrokenRuleTest {
     private static final long MAX_NUMBERS = 30_000;
 
