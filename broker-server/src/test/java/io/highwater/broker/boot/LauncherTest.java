@@ -87,6 +87,21 @@ class LauncherTest {
     }
 
     @Test
+    void anArchiveIsWholeAlthoughAnotherNodeHasMadeOneAtTheSameTime() throws Exception {
+        String otherNodeComesBetween = """
+            mv() {
+                unset -f mv; mv "$2" mine
+                (fake_java() { echo other classes > "${1#*=}"; }; use_archive)
+                mv mine "$3"
+            }
+            """;
+
+        assertThat(bash(TRAINING + otherNodeComesBetween + "use_archive; echo \"${jvm[*]}\"; cat *.jsa"))
+                .contains("SharedArchiveFile")
+                .endsWith("\nclasses");
+    }
+
+    @Test
     void onlyTheArchivesOfOtherBuildsAreDeleted() throws Exception {
         String[] others = {"classes-2026.csv", "classes-7-8.jsa.mine", "classes-app.jsa", "classes-7-8"};
         bash("touch classes-7-8.jsa{,.log,.sum,.failed,.123} " + String.join(" ", others));
