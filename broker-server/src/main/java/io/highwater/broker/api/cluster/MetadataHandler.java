@@ -45,6 +45,9 @@ import org.jspecify.annotations.Nullable;
  * leaders here are ready. A response for all or very many topics waits for neither. Each waits for a first unfenced
  * broker, because librdkafka is slow to ask again after a response without any. {@link RetryWait} limits all this.
  *
+ * <p>A response for all topics also names a leader that is still opening its log, as Kafka does. KafkaJS cannot list
+ * topics while any partition has an error.
+ *
  * <p>A client that may not describe a topic does not learn whether it exists.
  *
  * <p>v0: an empty list means all topics; an unreachable replica is an error. v1: null means all topics. v4: the client
@@ -198,7 +201,7 @@ final class MetadataHandler implements ApiHandler<MetadataRequestData> {
         if (wantsAll) {
             for (TopicView topic : image.topics()) {
                 if (request.wouldAllow(describe(topic.name()))) {
-                    answer.topics().add(topic(topic, reachable, version));
+                    answer.topics().add(topic(topic, reachable, version, true));
                 }
             }
         } else {
@@ -250,7 +253,7 @@ final class MetadataHandler implements ApiHandler<MetadataRequestData> {
             } else if (topic == null) {
                 missing.add(name);
             } else {
-                answer.topics().add(topic(topic, reachable, request.version()));
+                answer.topics().add(topic(topic, reachable, request.version(), false));
             }
         }
         errors.putAll(errorsOf(missing, mayCreate(body), request, creation -> {}));
@@ -306,7 +309,7 @@ final class MetadataHandler implements ApiHandler<MetadataRequestData> {
             return refused().setName(null).setTopicId(id);
         }
         return topic != null
-                ? topic(topic, reachable, request.version())
+                ? topic(topic, reachable, request.version(), false)
                 : new MetadataResponseTopic()
                         .setErrorCode(Errors.UNKNOWN_TOPIC_ID.code())
                         .setName(null)
@@ -321,11 +324,11 @@ final class MetadataHandler implements ApiHandler<MetadataRequestData> {
                 .setRack(node.rack());
     }
 
-    private MetadataResponseTopic topic(TopicView topic, ReachableReplicas reachable, short version) {
+    private MetadataResponseTopic topic(TopicView topic, ReachableReplicas reachable, short version, boolean wantsAll) {
         List<MetadataResponsePartition> partitions =
                 new ArrayList<>(topic.partitions().size());
         for (int i = 0; i < topic.partitions().size(); i++) {
-            partitions.add(partition(topic.partitions().get(i), reachable, version));
+            partitions.add(partition(topic.partitions().get(i), reachable, version, wantsAll));
         }
         return new MetadataResponseTopic()
                 .setName(topic.name())
@@ -334,14 +337,18 @@ final class MetadataHandler implements ApiHandler<MetadataRequestData> {
                 .setPartitions(partitions);
     }
 
-    private MetadataResponsePartition partition(PartitionView partition, ReachableReplicas reachable, short version) {
+    private MetadataResponsePartition partition(
+            PartitionView partition, ReachableReplicas reachable, short version, boolean wantsAll) {
         boolean onlyReachable = version < NULL_MEANS_ALL_FROM;
         List<Integer> replicas = onlyReachable ? reachable.reachable(partition.replicas()) : partition.replicas();
         List<Integer> inSync =
                 onlyReachable ? reachable.reachable(partition.inSyncReplicas()) : partition.inSyncReplicas();
-        boolean soon = partition.leader() == nodeId && !services.leaders().isServing(partition);
-        Optional<Node> leader = soon ? Optional.empty() : reachable.leader(partition);
-        Errors error = soon
+        LeadersServing leaders = services.leaders();
+        boolean hidesLeader = partition.leader() == nodeId
+                && !leaders.isServing(partition)
+                && (!wantsAll || leaders.hasFailed(partition));
+        Optional<Node> leader = hidesLeader ? Optional.empty() : reachable.leader(partition);
+        Errors error = hidesLeader
                 ? Errors.LEADER_NOT_AVAILABLE
                 : error(partition, reachable, version, leader.isPresent(), replicas, inSync);
         return new MetadataResponsePartition()

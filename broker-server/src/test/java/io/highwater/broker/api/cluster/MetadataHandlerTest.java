@@ -221,6 +221,21 @@ class MetadataHandlerTest {
     }
 
     @Test
+    void aListOfAllTopicsHasNoErrorForALogThatIsBeingOpened() {
+        MetadataHandler handler = handler(Map.of(), partition -> false);
+        MetadataRequestData all = new MetadataRequestData().setTopics(null);
+
+        for (int version = 1; version <= ApiKeys.METADATA.latestVersion(); version++) {
+            var answer = (MetadataResponseData) handler.handle(Requests.request(ApiKeys.METADATA, version, all), all)
+                    .result();
+
+            assertThat(answer.topics().find("orders").partitions())
+                    .hasSize(2)
+                    .allMatch(partition -> partition.errorCode() == 0 && partition.leaderId() == 1);
+        }
+    }
+
+    @Test
     void topicsAreFoundByTheirIds() {
         Uuid unknown = Uuid.randomUuid();
         MetadataRequestData body = new MetadataRequestData()
