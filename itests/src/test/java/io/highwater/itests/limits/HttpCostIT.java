@@ -135,7 +135,10 @@ class HttpCostIT {
                     .repeat(ahead)
                     .getBytes(ISO_8859_1));
 
-            crowd.awaitAnswers(this::answersFillTheirPool);
+            await().atMost(TIMEOUT)
+                    .pollInSameThread()
+                    .pollDelay(Duration.ZERO)
+                    .until(() -> crowd.isAnswered(1_000) || answersFillTheirPool());
             if (user.equals(ADMIN)) {
                 assertLittleIsHeld(asks.get(0));
             }

@@ -1,7 +1,6 @@
 package io.highwater.itests.limits;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -12,7 +11,6 @@ import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -22,12 +20,14 @@ final class HttpCrowd implements AutoCloseable {
     static final int CLOSED = 0;
 
     private static final int TIMEOUT_MS = 90_000;
-    private static final int SOON_MS = 1_000;
     private static final Pattern LENGTH = Pattern.compile("(?i)content-length: (\\d+)");
 
     private final int port;
     private final InetAddress address;
     private final List<Socket> sockets = new ArrayList<>();
+
+    /** Of so many sockets the first byte has been read. */
+    private int answered;
 
     /** @param bytes of the body; 0 if it is not announced */
     record Head(int status, long bytes) {}
@@ -78,31 +78,20 @@ final class HttpCrowd implements AutoCloseable {
         return heads;
     }
 
-    /**
-     * Waits until each connection has the first byte of an answer or is closed, or until the others have a reason to wait.
-     * The timeout is for one answer, because the time for all depends on the speed of the machine.
-     */
-    void awaitAnswers(Callable<Boolean> mustOthersWait) throws Exception {
-        for (Socket next : sockets) {
-            for (int silentMs = 0; !isAnsweredSoon(next); silentMs += SOON_MS) {
-                if (mustOthersWait.call()) {
-                    return;
-                }
-                assertThat(silentMs).as("the wait for the next answer").isLessThan(TIMEOUT_MS);
+    /** Whether each connection has the first byte of an answer, or is closed. False if one is silent for so long. */
+    boolean isAnswered(int silentMs) throws IOException {
+        for (; answered < sockets.size(); answered++) {
+            Socket next = sockets.get(answered);
+            next.setSoTimeout(silentMs);
+            try {
+                int unused = next.getInputStream().read();
+            } catch (SocketTimeoutException silent) {
+                return false;
+            } catch (SocketException reset) {
+                // Its head tells.
+            } finally {
+                next.setSoTimeout(TIMEOUT_MS);
             }
-        }
-    }
-
-    private static boolean isAnsweredSoon(Socket socket) throws IOException {
-        socket.setSoTimeout(SOON_MS);
-        try {
-            int unused = socket.getInputStream().read();
-        } catch (SocketTimeoutException silent) {
-            return false;
-        } catch (SocketException reset) {
-            // Its head tells.
-        } finally {
-            socket.setSoTimeout(TIMEOUT_MS);
         }
         return true;
     }
