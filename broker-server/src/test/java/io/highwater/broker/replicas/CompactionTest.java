@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
@@ -150,9 +151,14 @@ class CompactionTest {
             String last = fill(node, 40);
 
             // The new segment cannot be created as long as the directory is not there.
-            cleanUntil(node, () -> Files.move(full.resolve("orders-0"), dir("aside")));
-            Files.move(dir("aside"), full.resolve("orders-0"));
-            node.retryWithRoom(); // a flush may have found the disk full, too
+            CountDownLatch disk = node.keepDiskBusy(); // or the flush after a roll could notice first
+            try {
+                cleanUntil(node, () -> Files.move(full.resolve("orders-0"), dir("aside")));
+                Files.move(dir("aside"), full.resolve("orders-0"));
+            } finally {
+                disk.countDown();
+            }
+            node.freeRoom();
 
             assertThat(node.failed).isEmpty();
             assertThat(produce(node, "more").error()).isEqualTo(Errors.NONE);

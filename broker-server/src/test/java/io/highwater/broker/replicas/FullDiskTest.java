@@ -298,6 +298,7 @@ class FullDiskTest {
             });
 
             assertThat(produce(node, "x").error()).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
+            node.startPeriodicTasks();
             await().until(node.partitions::isAnyDirectoryFull);
             freeBytes.set(1L << 30);
             await().until(() -> !node.partitions.isAnyDirectoryFull());

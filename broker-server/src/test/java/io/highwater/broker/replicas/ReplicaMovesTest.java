@@ -440,9 +440,17 @@ class ReplicaMovesTest {
             node.create("orders", 1, node.partitions.directories().get(0).id());
             fill(node, 40);
             values(node); // so that the segments are open, and can still be copied
-            Files.move(dir("a"), dir("unmounted"));
+            long activeSegment = hosted(node).log().segmentBaseOffset(40);
+            CountDownLatch disk = node.keepDiskBusy(); // or the flush after a roll could notice first
+            try {
+                Files.move(dir("a"), dir("unmounted"));
 
-            node.partitions.move(ORDERS, dir("b"));
+                assertThat(node.partitions.move(ORDERS, dir("b"))).isEqualTo(Errors.NONE);
+                await().until(() -> node.partitions.directories().get(1).arriving().stream()
+                        .anyMatch(copy -> copy.offsetLag() == 40 - activeSegment));
+            } finally {
+                disk.countDown();
+            }
 
             await().until(() -> names("b").stream().noneMatch(name -> name.endsWith("-future")));
             assertThat(names("b"))

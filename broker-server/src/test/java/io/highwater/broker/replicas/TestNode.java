@@ -48,6 +48,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -58,13 +59,14 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /**
  * {@link Partitions} over real directories, with a controller played by the test: what it decides is applied when a
- * method returns.
+ * method returns. Periodic tasks wait for {@link #startPeriodicTasks}, so they notice no fault before the test does.
  */
 public final class TestNode implements AutoCloseable, ControllerRequests, PartitionEvents {
     public static final int ID = 1;
 
     public final ManualClock clock = new ManualClock();
-    public final DiskWorkers disk = new DiskWorkers(2);
+    private final Workers workers = new Workers();
+    public final DiskWorkers disk = workers;
     public final List<Uuid> assigned = new CopyOnWriteArrayList<>();
     public final List<Uuid> failed = new CopyOnWriteArrayList<>();
 
@@ -262,7 +264,12 @@ public final class TestNode implements AutoCloseable, ControllerRequests, Partit
         } while (!work.ended().isComplete());
     }
 
-    /** No disk work begins until the gate that this returns is opened. */
+    /** From now on, checkpoints, retries and the looks at the disks come in real time. */
+    public void startPeriodicTasks() {
+        workers.periodic.forEach(Runnable::run);
+    }
+
+    /** Earlier disk work, such as the flush after a roll, has ended, and none begins until this gate is opened. */
     public CountDownLatch keepDiskBusy() throws InterruptedException {
         CountDownLatch gate = new CountDownLatch(1);
         CountDownLatch busy = new CountDownLatch(2);
@@ -374,6 +381,22 @@ public final class TestNode implements AutoCloseable, ControllerRequests, Partit
     @Override
     public void onLateTransaction(TopicPartition partition, int leaderEpoch, OpenTransaction transaction) {
         lateTransactions.add(transaction);
+    }
+
+    private static final class Workers extends DiskWorkers {
+        /** Each starts a periodic task. */
+        final List<Runnable> periodic = new CopyOnWriteArrayList<>();
+
+        Workers() {
+            super(2);
+        }
+
+        @Override
+        public Runnable every(long firstMs, long intervalMs, String name, Task work) {
+            AtomicReference<Runnable> end = new AtomicReference<>(() -> {});
+            periodic.add(() -> end.set(super.every(firstMs, intervalMs, name, work)));
+            return () -> end.get().run();
+        }
     }
 
     private final class PlayedPeers implements PeerLogs {

@@ -2,6 +2,7 @@ package io.highwater.broker.scripts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -52,6 +53,7 @@ class DemoScriptTest {
     @ParameterizedTest
     @ValueSource(strings = {"TERM", "HUP"})
     void aSignalLeavesNoProcessAndNoData(String signal) throws Exception {
+        assumeTrue(Script.gets(signal), "this JVM ignores the signal, and env cannot reset it");
         try (Script demo = demo("nothing")) {
             demo.awaitOutput("Ctrl-C");
             assertThat(running()).hasSize(4);

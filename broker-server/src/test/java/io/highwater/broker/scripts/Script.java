@@ -3,6 +3,7 @@ package io.highwater.broker.scripts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,17 +15,24 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
-/** A running program, with no other environment than the given one, and its output in a file. */
+/**
+ * A running program, with no other environment than the given one, and its output in a file. It does not inherit the
+ * signals that this JVM ignores, such as SIGHUP under {@code nohup}: a shell could not trap them.
+ */
 record Script(Process process, Path log) implements AutoCloseable {
     static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
 
+    /** The {@code env} of GNU can do that since 8.31. */
+    private static final boolean CAN_RESET_SIGNALS = succeeds("env", "--default-signal", "true");
+
     /** Variables have the form {@code NAME=VALUE}; later ones win. */
     static Script start(Path directory, List<String> variables, Object... command) throws IOException {
-        List<String> words = new ArrayList<>(List.of(
-                "env",
-                "-i",
-                "PATH=" + System.getenv("PATH") + ":/usr/sbin",
-                "JAVA_HOME=" + System.getProperty("java.home")));
+        List<String> words = new ArrayList<>(List.of("env", "-i"));
+        if (CAN_RESET_SIGNALS) {
+            words.add("--default-signal");
+        }
+        words.add("PATH=" + System.getenv("PATH") + ":/usr/sbin");
+        words.add("JAVA_HOME=" + System.getProperty("java.home"));
         words.addAll(variables);
         Stream.of(command).map(String::valueOf).forEach(words::add);
         Path log = Files.createTempFile(directory, "output", ".log");
@@ -35,6 +43,22 @@ record Script(Process process, Path log) implements AutoCloseable {
                 .start();
         process.getOutputStream().close();
         return new Script(process, log);
+    }
+
+    /** Whether a program that is started here gets this signal, such as {@code HUP}. */
+    static boolean gets(String signal) {
+        return CAN_RESET_SIGNALS || !succeeds("sh", "-c", "kill -" + signal + " $$");
+    }
+
+    private static boolean succeeds(String... command) {
+        try {
+            ProcessBuilder quiet = new ProcessBuilder(command)
+                    .redirectErrorStream(true)
+                    .redirectOutput(ProcessBuilder.Redirect.DISCARD);
+            return quiet.start().onExit().join().exitValue() == 0;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     static Path executable(Path file, String text) throws IOException {

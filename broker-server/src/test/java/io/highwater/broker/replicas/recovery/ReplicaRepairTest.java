@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -261,14 +262,19 @@ class ReplicaRepairTest implements PeerLog, PartitionEvents {
     }
 
     @Test
-    void aFullDiskDelaysTheRepairAndNothingElse() throws IOException {
+    void aFullDiskDelaysTheRepairAndNothingElse() throws Exception {
         byte[] damaged = damage(2, 7);
         Path replica = first.resolve("orders-0");
         meanwhile = () -> Files.move(replica, base.resolve("aside"));
         ReplicaRepair repair = repair();
 
-        assertThat(attempt(repair)).isEqualTo(RepairRules.Outcome.NOTHING_MISSING);
-        Files.move(base.resolve("aside"), replica);
+        CountDownLatch disk = node.keepDiskBusy(); // so that only the repair misses the directory
+        try {
+            assertThat(attempt(repair)).isEqualTo(RepairRules.Outcome.NOTHING_MISSING);
+            Files.move(base.resolve("aside"), replica);
+        } finally {
+            disk.countDown();
+        }
 
         assertThat(first.resolve(SEGMENT)).hasBinaryContent(damaged);
 
