@@ -38,6 +38,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.io.IOException;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.BooleanSupplier;
 import javax.net.ssl.SSLException;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -115,6 +116,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
     private @Nullable ChannelHandlerContext context;
     private String clientId = "";
     private boolean closed;
+    private BooleanSupplier hasPeerClosed = () -> false;
 
     /** A connection that has not sent anything yet. */
     Connection(
@@ -152,6 +154,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
     /** The handler before this one in the pipeline. */
     FrameDecoder decoder() {
         return decoder;
+    }
+
+    /** For sockets that can tell. On others, only a response that cannot be sent shows it, as in Kafka. */
+    void askWhetherPeerHasClosed(BooleanSupplier socket) {
+        hasPeerClosed = socket;
     }
 
     Client client() {
@@ -456,13 +463,22 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
         inFlight.answered(answer, nowNanos, quota.onAnswer(answer, nowNanos));
         timeouts.onResponse(nowNanos);
         try {
-            writer.writeReady(context(), responses);
+            if (writer.writeReady(context(), responses) && !closed && hasClientLeft()) {
+                // It will send its further writes again. Reading would find the end of the stream only behind them.
+                LOG.debug("connection {} was closed before its writes were answered", this);
+                cleanUp();
+                ChannelFuture unused = context().close();
+            }
         } catch (LimitException e) {
             close(context(), RefusalCause.REQUEST_TOO_LARGE, e.getMessage());
         } catch (IllegalStateException e) {
             fail(context(), String.valueOf(e.getMessage()), e);
         }
         decoder.resume();
+    }
+
+    private boolean hasClientLeft() {
+        return !context().channel().isActive() || hasPeerClosed.getAsBoolean();
     }
 
     @Override

@@ -2,11 +2,13 @@ package io.highwater.broker.net;
 
 import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.api.RequestMemory;
+import io.highwater.broker.api.records.ProducedBatch;
 import io.highwater.broker.metrics.AnsweredRequest;
 import io.highwater.wire.frame.Request;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Handler;
 import java.util.concurrent.atomic.AtomicReference;
+import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +27,7 @@ final class InFlightRequest
     private final RequestCost cost;
     private final long arrivalNanos;
     private final AtomicReference<@Nullable Frame> frame;
+    private final boolean isDoubledByRetry;
 
     /** When the handler returned. Event loop only. */
     private long handledNanos;
@@ -56,6 +59,13 @@ final class InFlightRequest
         this.cost = cost;
         this.arrivalNanos = arrivalNanos;
         this.frame = new AtomicReference<>(frame);
+        this.isDoubledByRetry =
+                request.body() instanceof ProduceRequestData body && ProducedBatch.isDoubledByRetry(body);
+    }
+
+    /** See {@link ProducedBatch#isDoubledByRetry}. */
+    boolean isDoubledByRetry() {
+        return isDoubledByRetry;
     }
 
     /** Releases the frame, because its records are no longer needed. Any thread. Idempotent. */

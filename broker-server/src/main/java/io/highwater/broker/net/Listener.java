@@ -321,6 +321,7 @@ public final class Listener {
         pipeline.addBefore(vertxHandler, "frames", connection.decoder());
         if (vertx.isNativeTransportEnabled()) {
             pipeline.addBefore(vertxHandler, "threshold", new ReceiveThreshold(connection.decoder(), tls != null));
+            connection.askWhetherPeerHasClosed(() -> EpollHangUps.hasPeerClosed(channel));
         }
         pipeline.addBefore(vertxHandler, "connection", connection);
         if (!security.isOpen()) {

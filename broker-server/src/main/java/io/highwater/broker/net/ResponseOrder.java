@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
  * The requests of one connection in their order, because responses must be sent in the same order. A request sees the
  * effects of all earlier ones, so it begins when they are answered. Only Produce behind Produce begins earlier, see
  * {@link RecordsInUse}; a response that is ready early waits here. Used on the event loop of the connection. Hot.
+ *
+ * <p>Nothing begins behind a write without idempotence. Nobody knows in advance whether it will stall and then fail,
+ * and its producer would send all that was appended behind it again. So, as in Kafka, one failure doubles one request.
  */
 final class ResponseOrder {
     private final ArrayDeque<InFlightRequest> requests = new ArrayDeque<>();
@@ -19,6 +22,7 @@ final class ResponseOrder {
         boolean mayBegin = last == null
                 || (apiKey == ApiKeys.PRODUCE.id
                         && last.api() == ApiKeys.PRODUCE
+                        && !last.isDoubledByRetry()
                         && requests.size() < Connection.MAX_IN_FLIGHT);
         if (last != null && !mayBegin) {
             last.onFollowed();

@@ -75,13 +75,17 @@ final class ResponseWriter {
     /**
      * Writes all responses that can be sent now.
      *
+     * @return whether one was for a write that {@link InFlightRequest#isDoubledByRetry}. It is flushed at once, so that
+     *     a pause or crash of this process leaves only one such write without its response
      * @throws LimitException if a response is too large
      * @throws IllegalStateException if a response cannot be encoded, by a bug or for lack of memory. The connection must be closed
      *     then, because the client would wait forever
      */
-    void writeReady(ChannelHandlerContext ctx, ResponseOrder responses) {
+    boolean writeReady(ChannelHandlerContext ctx, ResponseOrder responses) {
+        boolean isUrgent = false;
         for (InFlightRequest next = responses.pollReady(); next != null; next = responses.pollReady()) {
             next.end();
+            isUrgent |= next.isDoubledByRetry();
             ApiMessage answer = next.answer();
             long sizeBytes = answer == null ? 0 : write(ctx, next, answer);
             boolean hasError = metrics.answered(next, clock.nanos(), sizeBytes);
@@ -90,16 +94,15 @@ final class ResponseWriter {
             }
             RequestLog.onAnswered(next, sizeBytes);
         }
-        if (reading || flushScheduled) {
-            return;
-        }
-        if (responses.size() == 0) {
+        boolean isFlushDue = reading || flushScheduled;
+        if (isUrgent || (!isFlushDue && responses.size() == 0)) {
             flushNow(ctx);
-        } else {
+        } else if (!isFlushDue) {
             // Flush later, so that several responses need only one system call.
             flushScheduled = true;
             ctx.executor().execute(() -> flush(ctx));
         }
+        return isUrgent;
     }
 
     private long write(ChannelHandlerContext ctx, InFlightRequest inFlight, ApiMessage answer) {

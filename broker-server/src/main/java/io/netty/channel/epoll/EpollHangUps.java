@@ -6,7 +6,15 @@ import java.io.UncheckedIOException;
 
 /** In Netty's package, because the events that a channel waits for can be changed only from there. */
 public final class EpollHangUps {
+    /** Linux's number of the state in which neither end has closed. */
+    private static final int TCP_ESTABLISHED = 1;
+
     private EpollHangUps() {}
+
+    /** Whether the other end has closed or reset an open channel, however much is still unread. */
+    public static boolean hasPeerClosed(Channel channel) {
+        return ((EpollSocketChannel) channel).tcpInfo().state() != TCP_ESTABLISHED;
+    }
 
     /** Sends the end of the stream without the channel's event loop. Any thread. */
     public static void endOutput(Channel channel) throws IOException {

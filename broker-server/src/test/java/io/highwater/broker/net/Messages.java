@@ -3,6 +3,7 @@ package io.highwater.broker.net;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
@@ -14,6 +15,7 @@ import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.record.internal.BaseRecords;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 
 /** Requests and responses for tests, with recognizable contents. */
 final class Messages {
@@ -54,6 +56,15 @@ final class Messages {
         ProduceRequestData body = new ProduceRequestData().setAcks((short) 1);
         body.topicData().add(topic);
         return body;
+    }
+
+    /** With a real batch, of a producer with or without idempotence. */
+    static ProduceRequestData write(int acks, boolean isIdempotent) {
+        SimpleRecord record = new SimpleRecord(new byte[1]);
+        MemoryRecords batch = isIdempotent
+                ? MemoryRecords.withIdempotentRecords(Compression.NONE, 7, (short) 0, 0, record)
+                : MemoryRecords.withRecords(Compression.NONE, record);
+        return produce(bytes(batch.buffer())).setAcks((short) acks);
     }
 
     static byte[] records(ProduceRequestData body) {

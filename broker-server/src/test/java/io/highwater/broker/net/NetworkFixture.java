@@ -36,6 +36,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.HeartbeatRequestData;
@@ -89,6 +90,9 @@ final class NetworkFixture implements AutoCloseable {
 
     /** The correlation id of requests that get no response, and are done when their handler returns. */
     volatile int doneAtOnce = -1;
+
+    /** If set, it gives each response before the handler returns. */
+    volatile @Nullable Supplier<ApiMessage> answerAtOnce;
 
     final Listener listener;
     final int port;
@@ -178,6 +182,10 @@ final class NetworkFixture implements AutoCloseable {
             promise.complete(null);
         }
         calls.add(new Call(request, promise, Thread.currentThread()));
+        Supplier<ApiMessage> answer = answerAtOnce;
+        if (answer != null) {
+            promise.complete(answer.get());
+        }
         return promise.future();
     }
 

@@ -42,6 +42,7 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
@@ -301,6 +302,28 @@ class TlsListenerTest {
             assertThat(call.correlationId()).isEqualTo(i);
             call.promise().complete(null);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
+    void writesWithoutIdempotenceAreDroppedAfterTheirClientHasClosed(String protocol) throws Exception {
+        SSLSocket socket = socket(null);
+        socket.setEnabledProtocols(new String[] {protocol});
+        Call first;
+        try (WireClient client = network.add(new WireClient(socket))) {
+            for (int i = 0; i < 20; i++) {
+                client.send(i, Messages.write(1, false), Messages.PRODUCE);
+            }
+            first = network.nextCall();
+            socket.setSoTimeout(0);
+        }
+
+        network.answerAtOnce = ProduceResponseData::new;
+        first.promise().complete(new ProduceResponseData());
+
+        await().until(() -> network.connections.open() == 0);
+        assertThat(network.calls).hasSizeLessThanOrEqualTo(1);
+        assertThat(network.log.lines()).isEmpty();
     }
 
     @Test

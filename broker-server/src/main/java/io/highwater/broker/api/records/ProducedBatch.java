@@ -11,7 +11,7 @@ import org.apache.kafka.common.record.internal.RecordBatch;
  * What the header of a produced batch says, read before anything is verified: whether the bytes are a batch at all is
  * found out later. Hot.
  */
-final class ProducedBatch {
+public final class ProducedBatch {
     private static final int MAGIC_AT = 16;
 
     /** The first byte of the attributes is unused. */
@@ -41,6 +41,23 @@ final class ProducedBatch {
         for (TopicProduceData topic : body.topicData()) {
             for (PartitionProduceData partition : topic.partitionData()) {
                 if (partition.records() instanceof MemoryRecords records && isTransactional(records)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    /** Whether its producer sends these records again without a response, and they would then be stored twice. */
+    public static boolean isDoubledByRetry(ProduceRequestData body) {
+        if (body.acks() == 0) {
+            return false;
+        }
+        for (TopicProduceData topic : body.topicData()) {
+            for (PartitionProduceData partition : topic.partitionData()) {
+                if (partition.records() instanceof MemoryRecords records
+                        && isBatch(records.buffer())
+                        && producerId(records) < 0) {
                     return true;
                 }
             }
