@@ -86,6 +86,13 @@ public interface BrokerLifecycle {
      */
     void wantFence(boolean wanted);
 
+    /**
+     * Sends a heartbeat now.
+     *
+     * @return completes when the controller has accepted one that was sent after this call. The caller must limit the wait
+     */
+    CompletionStage<Void> renewSession();
+
     /** Adds a tagged field to each heartbeat from now on, in place of the last. If it differs, one is sent at once. */
     void attach(RawTaggedField field);
 

@@ -33,6 +33,7 @@ public final class LeaderSide {
 
     private final PartitionLock lock;
     private final PartitionLog log;
+    private final PublishedState state;
     private final PartitionServices services;
     private final DirectoryTasks tasks;
     private final LogMaintenance maintenance;
@@ -49,11 +50,13 @@ public final class LeaderSide {
     LeaderSide(
             PartitionLock lock,
             PartitionLog log,
+            PublishedState state,
             PartitionServices services,
             DirectoryTasks tasks,
             LogMaintenance maintenance) {
         this.lock = lock;
         this.log = log;
+        this.state = state;
         this.services = services;
         this.tasks = tasks;
         this.queue = new AppendQueue(services.disk());
@@ -237,11 +240,11 @@ public final class LeaderSide {
         if (append.mustFlush) {
             Future<Boolean> sync = maintenance.sync();
             // A coordinator waits for the high watermark, and that waits for the sync.
-            return append.expectedEpoch == ANY_EPOCH ? after(sync, answer) : answer;
+            answer = append.expectedEpoch == ANY_EPOCH ? after(sync, answer) : answer;
+        } else if (append.appendedRecords > 0 && append.origin.isClient()) {
+            answer = tasks.paced(answer, append.sizeBytes, services.deadlines(), append.timeoutMs / 2);
         }
-        return append.appendedRecords > 0 && append.origin.isClient()
-                ? tasks.paced(answer, append.sizeBytes, services.deadlines(), append.timeoutMs / 2)
-                : answer;
+        return append.acks == ACKS_ALL ? answer : answer.onSuccess(state::onAcknowledged);
     }
 
     /** Null if that would take too long for this thread. */
@@ -488,6 +491,11 @@ public final class LeaderSide {
     public List<FollowerView> followersInSync() {
         long nowMs = services.clock().monotonicMs();
         return lock.ask(role -> role.asLeader().followersInSync(nowMs));
+    }
+
+    /** Whether this leader has acknowledged records that are not committed, and a successor could lack. Takes no lock. */
+    public boolean hasUnreplicatedRecords() {
+        return state.hasUnreplicatedRecords();
     }
 
     /** When clients last wrote here without asking for the copies. */

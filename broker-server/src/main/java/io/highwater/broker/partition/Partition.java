@@ -61,7 +61,7 @@ public final class Partition {
         this.reads = new PartitionReads(log, state, tasks.directory());
         this.maintenance = new LogMaintenance(log, lock, services, tasks);
         this.cleaning = new LogCleaning(topicId, log, lock, state, services.clock(), tasks);
-        this.leaderSide = new LeaderSide(lock, log, services, tasks, maintenance);
+        this.leaderSide = new LeaderSide(lock, log, state, services, tasks, maintenance);
         this.followerSide = new FollowerSide(topicId, lock, log, services, tasks, maintenance);
         this.traffic = services.metrics().traffic().topic(topicPartition.topic());
         tasks.onOpened(log);

@@ -2,17 +2,21 @@ package io.highwater.broker.partition;
 
 import io.highwater.replication.Refusal;
 import io.highwater.storage.log.PartitionLog;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
  * The role and the watermarks of a replica, which any thread can read without the lock. Written under the partition's
- * lock. Hot.
+ * lock, except by {@link #onAcknowledged}. Hot.
  */
 final class PublishedState {
     private volatile RoleView role = RoleView.NONE;
     private volatile Assignment assignment = Assignment.NONE;
     private volatile long highWatermark;
     private volatile long lastStableOffset;
+
+    /** The end of the records that this leader has acknowledged without waiting for their commit. */
+    private final AtomicLong acknowledgedOffset = new AtomicLong();
 
     /** The error for all requests after the replica was stopped; NONE before. Never changes back to NONE. */
     private volatile Errors gone = Errors.NONE;
@@ -22,6 +26,9 @@ final class PublishedState {
     }
 
     void setRole(RoleView newRole) {
+        if (newRole.leading() && !role.leading()) {
+            acknowledgedOffset.set(0); // the log may have been truncated since it last led
+        }
         role = newRole;
     }
 
@@ -53,6 +60,17 @@ final class PublishedState {
     boolean advance(PartitionLog log, long newHighWatermark) {
         log.onHighWatermark(newHighWatermark);
         return setWatermarks(newHighWatermark, log.lastStableOffset(newHighWatermark));
+    }
+
+    /** A write with acks=1 or 0 is over. */
+    void onAcknowledged(AppendOutcome outcome) {
+        if (outcome.error() == Errors.NONE) {
+            acknowledgedOffset.accumulateAndGet(outcome.nextOffset(), Math::max);
+        }
+    }
+
+    boolean hasUnreplicatedRecords() {
+        return role.leading() && acknowledgedOffset.get() > highWatermark;
     }
 
     Errors gone() {

@@ -54,6 +54,8 @@ class HeldAcknowledgementTest implements Membership {
             room.clock.advance(100);
 
             assertThat(response.result().error()).isEqualTo(answer);
+            assertThat(partition.leaderSide().hasUnreplicatedRecords())
+                    .isEqualTo(answer == Errors.NONE && !event.equals("commit"));
         }
     }
 
@@ -68,6 +70,25 @@ class HeldAcknowledgementTest implements Membership {
                     new Leadership(0, 0, List.of(1, 2, 3), List.of(1, 2, 3).subList(0, inSync)));
 
             assertThat(produce(partition, acks).result().error()).isEqualTo(Errors.NONE);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, commit", "1, commit", "-1, commit", "1, successor"})
+    void aLeaderKnowsWhetherASuccessorCouldLackAnAcknowledgedRecord(short acks, String event, @TempDir Path directory) {
+        try (PartitionRoom room = new PartitionRoom(directory)) {
+            Partition partition = room.withFollower(Map.of());
+
+            var unused = produce(partition, acks);
+            assertThat(partition.leaderSide().hasUnreplicatedRecords()).isEqualTo(acks != -1);
+
+            if (event.equals("commit")) {
+                partition.fetch(PartitionRoom.replica(2, 1)).slice().release();
+            } else {
+                partition.follow(2, 1, 1);
+                partition.lead(new Leadership(2, 2, List.of(1, 2), List.of(1, 2)));
+            }
+            assertThat(partition.leaderSide().hasUnreplicatedRecords()).isFalse();
         }
     }
 

@@ -65,6 +65,10 @@ public final class BrokerSession implements BrokerLifecycle {
     private volatile Received received = new Received(List.of(), 0);
 
     private List<RawTaggedField> attached = List.of();
+
+    /** Those who wait for the answer to the next heartbeat, or to the one in flight. */
+    private final List<CompletableFuture<Void>> renewals = new ArrayList<>();
+
     private boolean ready;
     private boolean fenceWanted;
     private boolean inFlight;
@@ -211,13 +215,19 @@ public final class BrokerSession implements BrokerLifecycle {
         if (SupportedFeatures.knowsCordonedDirectories(image.get())) {
             request.setCordonedLogDirs(new ArrayList<>(cordonedDirectories));
         }
+        int renewed = renewals.size();
         // If a slow response were given up, the next heartbeat would skip the notice.
         channel.ask(request, heartbeatIntervalMs.getAsInt() + noticeMs)
-                .whenComplete((response, failure) -> executor.run(() -> onHeartbeat(request, response, failure)));
+                .whenComplete(
+                        (response, failure) -> executor.run(() -> onHeartbeat(request, renewed, response, failure)));
     }
 
+    /** @param renewed how many of the {@link #renewals} were asked for before this heartbeat */
     private void onHeartbeat(
-            BrokerHeartbeatRequestData request, @Nullable AbstractResponse response, @Nullable Throwable failure) {
+            BrokerHeartbeatRequestData request,
+            int renewed,
+            @Nullable AbstractResponse response,
+            @Nullable Throwable failure) {
         inFlight = false;
         if (response == null) {
             if (!(failure instanceof ControlPlaneException)) {
@@ -239,6 +249,9 @@ public final class BrokerSession implements BrokerLifecycle {
             return;
         }
         lastError = Errors.NONE;
+        for (int i = 0; i < renewed; i++) {
+            renewals.remove(0).complete(null);
+        }
         received = new Received(List.copyOf(answer.unknownTaggedFields()), System.nanoTime());
         acknowledgedDirectories.addAll(request.offlineLogDirs());
         boolean wasFenced = fenced;
@@ -352,6 +365,16 @@ public final class BrokerSession implements BrokerLifecycle {
                 heartbeat();
             }
         });
+    }
+
+    @Override
+    public CompletionStage<Void> renewSession() {
+        CompletableFuture<Void> renewal = new CompletableFuture<>();
+        executor.run(() -> {
+            renewals.add(renewal);
+            heartbeat();
+        });
+        return renewal.minimalCompletionStage();
     }
 
     @Override

@@ -84,6 +84,29 @@ class BrokenLinksIT {
         assertThat(Clients.readValues(cluster.broker(other).address(), TOPIC)).containsExactly("a", "b");
     }
 
+    /** The second write comes while the leader misses its followers, and is answered although nothing is committed. */
+    @Test
+    void aLeaderThatNoFollowerReachesKeepsWhatItHasAcknowledged() {
+        start(true);
+        cluster.createTopic("clicks", List.of(List.of(first, other, controller)), Map.of());
+        Map<String, String> acksOne = Map.of("acks", "1", "enable.idempotence", "false");
+        String address = cluster.broker(first).address();
+        for (int follower : List.of(other, controller)) {
+            cluster.broker(first).requests("FETCH").fromBroker(follower).hold();
+        }
+
+        Clients.write(address, List.of(new ProducerRecord<>("clicks", "x")), acksOne);
+        write(other, "b");
+        Clients.write(address, List.of(new ProducerRecord<>("clicks", "y")), acksOne);
+
+        assertThat(cluster.leaderOf(TOPIC, 0).id()).isNotEqualTo(first);
+        assertThat(cluster.state("clicks", 0).leaderEpoch()).isZero();
+        cluster.endFaults();
+        cluster.await("clicks", 0, fullyReplicated());
+        await().untilAsserted(
+                        () -> assertThat(Clients.readValues(address, "clicks")).containsExactly("x", "y"));
+    }
+
     @Test
     void aBrokerThatIsCutOffSendsClientsAwayAndIsNotReady() throws Exception {
         start(true);

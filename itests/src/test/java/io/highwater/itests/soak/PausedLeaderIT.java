@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class PausedLeaderIT {
     private static final String TOPIC = "orders";
+    private static final String HOLDS = "makes writes with acks=1 wait";
     private static final RequestHeader PRODUCE = new RequestHeader(ApiKeys.PRODUCE, (short) 7, "test", 1);
 
     /** No session ends, so only an early step can replace it. */
@@ -63,6 +64,45 @@ class PausedLeaderIT {
                 leader.resume();
 
                 assertThat(response(socket).errorCounts()).containsOnlyKeys(Errors.NOT_LEADER_OR_FOLLOWER);
+            }
+        }
+    }
+
+    /** Without the controller's confirmation, the hold would last for a session. */
+    @Test
+    void aLeaderThatIsNotReplacedSoonAcknowledgesWithoutItsFollower(@TempDir Path directory) throws Exception {
+        try (ProcessCluster cluster = ProcessCluster.in(directory)
+                .nodes(List.of(Program.HIGHWATER, Program.HIGHWATER), 1)
+                .settings(
+                        "highwater.cluster.id=" + ProcessCluster.CLUSTER_ID,
+                        "broker.session.timeout.ms=3600000",
+                        "min.insync.replicas=2")
+                .build()) {
+            cluster.start();
+            cluster.admin()
+                    .createTopics(List.of(new NewTopic(TOPIC, Map.of(0, List.of(1, 2), 1, List.of(2, 1)))))
+                    .all()
+                    .get();
+            Clients.write(
+                    cluster.servers(),
+                    List.of(
+                            new ProducerRecord<>(TOPIC, 0, null, "before"),
+                            new ProducerRecord<>(TOPIC, 1, null, "before")),
+                    Map.of());
+            NodeProcess leader = cluster.node(1);
+            try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), leader.port("PLAINTEXT"))) {
+                socket.setSoTimeout((int) Conditions.TIMEOUT.toMillis());
+                leader.pause();
+                Conditions.await("broker 2 misses the controller")
+                        .until(() -> cluster.node(2).console().contains(HOLDS));
+                cluster.node(2).pause();
+                writeWithAcksOne(socket);
+
+                leader.resume();
+
+                assertThat(response(socket).errorCounts()).containsOnlyKeys(Errors.NONE);
+                Conditions.await("the hold is in the log")
+                        .until(() -> leader.console().contains(HOLDS));
             }
         }
     }

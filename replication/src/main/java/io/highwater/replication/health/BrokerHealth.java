@@ -66,6 +66,16 @@ public final class BrokerHealth {
                         && signs.followers().values().stream().anyMatch(Link::hasLeft));
     }
 
+    /** Whether it holds acknowledgements, and a {@link LocalBroker#confirmRoles} that begins now could end that. */
+    public boolean wantsConfirmation(long nowMs) {
+        return service == ServiceLevel.HOLDS_ACKNOWLEDGEMENTS && doubt.canBeEndedAt(nowMs);
+    }
+
+    /** A {@link LocalBroker#confirmRoles} of {@code askedAtMs} has ended. After a failure, the hold runs out by itself. */
+    public void onConfirmation(boolean hasSucceeded, long askedAtMs) {
+        doubt.onConfirmation(hasSucceeded, askedAtMs);
+    }
+
     /** Another broker has said whether it is well, in answer to a question of {@code askedAtMs}. */
     public void onAnswer(int brokerId, boolean isWell, long askedAtMs) {
         answers.onAnswer(brokerId, isWell, askedAtMs);
@@ -97,7 +107,7 @@ public final class BrokerHealth {
         boolean isOut = handover.isOut(signs.controller(), nowMs);
         ServiceLevel before = service;
         service = judgesLinks
-                ? doubt.onTick(signs, receiving, handover.isAway() && !isOut, copies, nowMs)
+                ? doubt.onTick(signs, receiving, handover.isLeaving(signs.controller(), nowMs), copies, nowMs)
                 : ServiceLevel.FULL;
         leaseEndMs = service == ServiceLevel.FULL ? nowMs + LONG_PAUSE_MS : Long.MIN_VALUE;
         leaseEndMs = judgesLinks ? leaseEndMs : Long.MAX_VALUE;

@@ -11,6 +11,8 @@ import java.util.List;
  * @param replicas how many the partition has
  * @param hasRoom whether its log directory takes records
  * @param canGoAlone whether the controller can take this replica out while the broker stays
+ * @param hasUnreplicatedRecords whether it leads, and has acknowledged records that a successor could lack. Only its own
+ *     broker knows that
  */
 public record Copy(
         String partition,
@@ -19,7 +21,25 @@ public record Copy(
         int minInSync,
         int replicas,
         boolean hasRoom,
-        boolean canGoAlone) {
+        boolean canGoAlone,
+        boolean hasUnreplicatedRecords) {
+
+    /** As the metadata show it. */
+    public Copy(
+            String partition,
+            Role role,
+            List<Integer> othersInSync,
+            int minInSync,
+            int replicas,
+            boolean hasRoom,
+            boolean canGoAlone) {
+        this(partition, role, othersInSync, minInSync, replicas, hasRoom, canGoAlone, false);
+    }
+
+    /** The same, with what its own broker knows. */
+    public Copy withUnreplicatedRecords(boolean has) {
+        return new Copy(partition, role, othersInSync, minInSync, replicas, hasRoom, canGoAlone, has);
+    }
 
     /** Who leads the partition. */
     public enum Role {

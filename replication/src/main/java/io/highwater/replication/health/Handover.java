@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What a broker has given up, for any {@link Trouble}, and when it takes it back. It gives up a replica only if the
- * partition can spare it. If all can, the whole broker leaves. A part of {@link BrokerHealth}.
+ * partition can spare it, and no acknowledged record would be lost with it. If that holds for all, the whole broker
+ * leaves. A part of {@link BrokerHealth}.
  */
 final class Handover {
     static final long FIRST_RETURN_MS = 5_000;
@@ -29,6 +30,7 @@ final class Handover {
     private boolean wantsFence;
     private Set<String> givenUp = Set.of();
     private @Nullable String neededBy;
+    private boolean awaitsReplication;
     private long untroubledAtMs;
     private long troubledAtMs;
     private long leftAtMs;
@@ -44,6 +46,10 @@ final class Handover {
      */
     record Case(Trouble trouble, boolean isOfBroker, Predicate<Copy> affects, Predicate<Copy> isSpared) {
         static final Case NONE = new Case(Trouble.NONE, false, copy -> false, copy -> false);
+
+        boolean mayGo(Copy copy) {
+            return isSpared.test(copy) && !copy.hasUnreplicatedRecords();
+        }
     }
 
     /** @param mayReturn whether nothing is in doubt */
@@ -55,6 +61,7 @@ final class Handover {
             untroubledAtMs = nowMs;
         }
         neededBy = null;
+        awaitsReplication = false;
         boolean wasAway = isAway();
         if (!isTroubled && mayReturn && nowMs - troubledAtMs >= wait.waitMs(nowMs)) {
             wantsFence = false;
@@ -74,12 +81,14 @@ final class Handover {
     }
 
     private void giveUp(Case now, List<Copy> copies, long nowMs) {
-        neededBy = copies.stream()
+        List<Copy> needed = copies.stream()
                 .filter(copy -> now.isOfBroker() || now.affects().test(copy))
-                .filter(copy -> canServe(copy) && !now.isSpared().test(copy))
-                .map(Copy::partition)
-                .findFirst()
-                .orElse(null);
+                .filter(copy -> canServe(copy) && !now.mayGo(copy))
+                .toList();
+        neededBy = needed.isEmpty() ? null : needed.get(0).partition();
+        // Followers that do not reach this leader would be awaited in vain.
+        awaitsReplication =
+                now.trouble() != Trouble.UNREACHED && needed.stream().anyMatch(now.isSpared());
         if (now.isOfBroker() && givenUp.isEmpty() && neededBy == null) {
             wantsFence = !copies.isEmpty();
             return;
@@ -89,10 +98,7 @@ final class Handover {
         for (Copy copy : copies) {
             boolean isAway = givenUp.contains(copy.partition())
                     ? now.trouble() == Trouble.DISK_HANGS || (copy.canGoAlone() && !isWantedBack(copy, now))
-                    : mayAdd
-                            && copy.canGoAlone()
-                            && now.affects().test(copy)
-                            && now.isSpared().test(copy);
+                    : mayAdd && copy.canGoAlone() && now.affects().test(copy) && now.mayGo(copy);
             if (isAway) {
                 next.add(copy.partition());
             }
@@ -116,6 +122,14 @@ final class Handover {
     boolean isOut(ControllerContact controller, long nowMs) {
         boolean isConfirmed = nowMs > leftAtMs && (wantsFence ? controller.hasFenced() : controller.hasTakenOut());
         return isAway() && (isConfirmed || nowMs - leftAtMs >= CONFIRMED_AFTER_MS);
+    }
+
+    /**
+     * Whether it has asked the controller to let others lead, or will as soon as the followers have the records that it
+     * has acknowledged. It must then acknowledge no further ones that only it has.
+     */
+    boolean isLeaving(ControllerContact controller, long nowMs) {
+        return awaitsReplication || (isAway() && !(isOut(controller, nowMs) && controller.hasTakenOut()));
     }
 
     /** Counts a resignation of the active controller on this node, if one is allowed now. */

@@ -1,8 +1,11 @@
 package io.highwater.replication.health;
 
 import io.highwater.replication.DiskHealth;
+import io.highwater.replication.health.LocalBroker.Answer;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Gives the reports of a broker's detectors to {@link BrokerHealth}, and has the broker do what that decides. The broker
@@ -32,6 +35,8 @@ public final class HealthLoop {
     private Set<Integer> returning = Set.of();
     private boolean hasUnreplicatedWrites;
     private Set<Integer> silentFollowers = Set.of();
+    private @Nullable Supplier<Answer> confirmation;
+    private long confirmationAskedAtMs;
     private long lastTickMs;
     private long nextSlowTickMs;
     private long plannedMs = TICK_MS;
@@ -63,8 +68,13 @@ public final class HealthLoop {
         Signs signs = signs(elapsedMs, nowMs);
         boolean isUrgent = health.wantsAnswers(signs);
         questions.ask(isUrgent ? broker.otherActiveBrokers() : returning, isUrgent ? 0 : SLOW_TICK_MS, health, nowMs);
+        takeConfirmation();
         Verdict verdict = health.onTick(signs, () -> broker.copies(signs.disk(), nowMs), judgesLinks, nowMs);
         broker.perform(verdict, health.leaseEndMs(), nowMs);
+        if (confirmation == null && health.wantsConfirmation(nowMs)) {
+            confirmation = broker.confirmRoles();
+            confirmationAskedAtMs = nowMs;
+        }
         if (isSlowTick || !verdict.silentFollowers().equals(silentFollowers)) {
             silentFollowers = verdict.silentFollowers();
             broker.tellLeaders(silentFollowers);
@@ -73,6 +83,14 @@ public final class HealthLoop {
                 signs.followers().isEmpty() && broker.otherActiveBrokers().isEmpty();
         plannedMs = !isCalm(signs, verdict) ? TICK_MS : isAlone ? ALONE_TICK_MS : CALM_TICK_MS;
         return plannedMs;
+    }
+
+    private void takeConfirmation() {
+        Answer answer = confirmation == null ? Answer.PENDING : confirmation.get();
+        if (answer != Answer.PENDING) {
+            confirmation = null;
+            health.onConfirmation(answer == Answer.WELL, confirmationAskedAtMs);
+        }
     }
 
     /** Writes with {@code acks=1} must be held at the first sign, so they need every tick. */

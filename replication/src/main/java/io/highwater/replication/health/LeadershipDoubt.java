@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/** Whether others can have replaced this broker as leader, and which {@link ServiceLevel} follows. A part of {@link BrokerHealth}. */
+/**
+ * Whether others can have replaced this broker as leader, and which {@link ServiceLevel} follows. A doubt ends when the
+ * controller has confirmed the broker's roles, and at the latest after a session. A part of {@link BrokerHealth}.
+ */
 final class LeadershipDoubt {
     /**
      * If no other broker answers, clients are sent away for so long. By then those that can reach a new leader have found
@@ -17,6 +20,9 @@ final class LeadershipDoubt {
     /** A broker that stays without contact must count as cut off before it stops holding acknowledgements back. */
     static final long HOLD_BEYOND_SESSION_MS = 1_000;
 
+    /** After a pause, the controller on this node may not have read yet that it has been replaced. */
+    static final long WAKE_MS = 500;
+
     private final long sessionTimeoutMs;
     private final PeerHealth answers;
     private boolean isCutOff;
@@ -25,6 +31,11 @@ final class LeadershipDoubt {
     private Sign lastSign = Sign.NONE;
     private long holdsUntilMs = Long.MIN_VALUE;
     private long wakesUntilMs = Long.MIN_VALUE;
+
+    /** Only a confirmation that is asked for from then on can end the doubt. */
+    private long confirmableFromMs = Long.MIN_VALUE;
+
+    private long lastAskedAtMs = Long.MIN_VALUE;
 
     /** The first signs of what makes this broker hand over, or makes the controller fence it. */
     private enum Sign {
@@ -47,11 +58,25 @@ final class LeadershipDoubt {
      */
     void onLongPause(long nowMs) {
         wakesUntilMs = nowMs + sessionTimeoutMs;
+        holdsUntilMs = Math.max(holdsUntilMs, wakesUntilMs);
+        confirmableFromMs = nowMs + WAKE_MS;
+    }
+
+    /** The controller is asked once for each doubt. */
+    boolean canBeEndedAt(long nowMs) {
+        return nowMs >= confirmableFromMs && lastAskedAtMs < confirmableFromMs;
+    }
+
+    void onConfirmation(boolean hasSucceeded, long askedAtMs) {
+        lastAskedAtMs = askedAtMs;
+        if (hasSucceeded && askedAtMs >= confirmableFromMs) {
+            holdsUntilMs = Long.MIN_VALUE;
+        }
     }
 
     /**
      * @param receiving the followers to which a large response is flowing
-     * @param isHandingOver whether it has asked the controller to let others lead
+     * @param isHandingOver see {@link Handover#isLeaving}
      */
     ServiceLevel onTick(
             Signs signs, Set<Integer> receiving, boolean isHandingOver, Supplier<List<Copy>> copies, long nowMs) {
@@ -63,11 +88,14 @@ final class LeadershipDoubt {
         // The hold outlasts its sign, since news of a successor can come late. A leader that stays commits meanwhile.
         if (isCutOff || (sign != Sign.NONE && sign != lastSign)) {
             holdsUntilMs = nowMs + sessionTimeoutMs + HOLD_BEYOND_SESSION_MS;
+            confirmableFromMs = Math.max(confirmableFromMs, nowMs);
+        }
+        if (isHandingOver || !signs.hasController()) {
+            confirmableFromMs = Math.max(confirmableFromMs, nowMs + 1);
         }
         lastSign = sign;
         if (!isCutOff) {
-            boolean holds =
-                    (isWaking || nowMs < holdsUntilMs) && !signs.followers().isEmpty();
+            boolean holds = nowMs < holdsUntilMs && !signs.followers().isEmpty();
             return holds ? ServiceLevel.HOLDS_ACKNOWLEDGEMENTS : ServiceLevel.FULL;
         }
         // One silent follower is more often a partner that hangs, and then there is no broker to go to.

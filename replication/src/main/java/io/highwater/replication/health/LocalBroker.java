@@ -53,6 +53,12 @@ public interface LocalBroker {
     /** Asks another broker whether it is well. The result tells the answer so far, and never waits. */
     Supplier<Answer> ask(int brokerId);
 
+    /**
+     * Renews the broker's session, and then brings its replicas' roles up to all that the controller has decided. The
+     * result tells how far that is, and never waits: WELL means done.
+     */
+    Supplier<Answer> confirmRoles();
+
     /** Publishes a verdict with its {@link BrokerHealth#leaseEndMs}, and does what it says. */
     void perform(Verdict verdict, long leaseEndMs, long nowMs);
 

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  * @param wantsFence whether the whole broker is away
  * @param givenUp the partitions whose replicas are away while the broker stays
  * @param pausesGivenUp whether these must not fetch, which would bring them back into the ISR
- * @param neededBy a partition for which the broker stays in spite of its trouble; null if there is none
+ * @param neededBy a partition for which the broker stays in spite of its trouble, as a replica or for its
+ *     acknowledged records; null if there is none
  * @param returnAfterMs for how long the trouble must be over before the broker returns
  * @param silentFollowers those that its leaders take out of the ISR, where they can be spared
  * @param service what its clients get

@@ -93,7 +93,7 @@ class BrokerHealthTest {
     }
 
     @Test
-    void afterAPauseItHoldsAcknowledgementsFromBeforeItsNextTickUntilASessionLater() {
+    void afterAPauseItHoldsAcknowledgementsFromBeforeItsNextTickForAtMostASession() {
         after(100, FETCHES, FETCHES, true, Reports.NONE);
         assertThat(health.leaseEndMs()).isEqualTo(nowMs + BrokerHealth.LONG_PAUSE_MS);
 
@@ -103,6 +103,75 @@ class BrokerHealthTest {
         assertThat(health.leaseEndMs()).isLessThan(nowMs);
         after(100, FETCHES, FETCHES, true, Reports.NONE);
         assertThat(health.leaseEndMs()).isGreaterThan(nowMs);
+    }
+
+    /** Each reason for a hold, and each way in which the question to the controller can end. */
+    @ParameterizedTest
+    @CsvSource({"pause", "followers", "controller", "isolation"})
+    void onlyAConfirmationThatBeganAfterTheDoubtEndsTheHold(String reason) {
+        after(100, FETCHES, FETCHES, true, Reports.NONE);
+        long beforeMs = nowMs;
+        Link link = reason.equals("followers") ? SILENT : FETCHES;
+        switch (reason) {
+            case "pause" -> pause(7_000);
+            case "controller" -> after(1_000, SILENT, FETCHES, false, Reports.NONE);
+            case "isolation" -> after(1_000, SILENT, SILENT, false, Reports.NONE);
+            default -> after(100, SILENT, SILENT, true, Reports.NONE);
+        }
+        assertThat(health.wantsConfirmation(nowMs)).isEqualTo(reason.equals("followers"));
+
+        health.onConfirmation(true, beforeMs);
+        assertThat(after(LeadershipDoubt.WAKE_MS, link, link, true, Reports.NONE)
+                        .service())
+                .isEqualTo(ServiceLevel.HOLDS_ACKNOWLEDGEMENTS);
+        assertThat(health.wantsConfirmation(nowMs)).isTrue();
+
+        health.onConfirmation(true, nowMs);
+        assertThat(after(100, link, link, true, Reports.NONE).service()).isEqualTo(ServiceLevel.FULL);
+        assertThat(health.wantsConfirmation(nowMs)).isFalse();
+    }
+
+    @Test
+    void aConfirmationThatFailsIsNotRepeatedAndEndsNothing() {
+        after(100, SILENT, SILENT, true, Reports.NONE);
+
+        health.onConfirmation(false, nowMs);
+
+        assertThat(after(1_000, SILENT, SILENT, true, Reports.NONE).service())
+                .isEqualTo(ServiceLevel.HOLDS_ACKNOWLEDGEMENTS);
+        assertThat(health.wantsConfirmation(nowMs)).isFalse();
+    }
+
+    @Test
+    void aLeaderWithoutFollowersGivesUpOnlyThePartitionsWithoutUnreplicatedRecords() {
+        copies.add(new Copy("clicks-0", Copy.Role.LEADER, List.of(2, 3), 2, 3, true, true, true));
+
+        Verdict verdict = after(1_000, SILENT, SILENT, true, new Reports(Map.of(2, COMPLAINS, 3, COMPLAINS)));
+
+        assertThat(verdict.wantsFence()).isFalse();
+        assertThat(verdict.givenUp()).containsExactly("orders-0");
+        assertThat(verdict.neededBy()).isEqualTo("clicks-0");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"HANGS, false", "CRAWLS, false", "WELL, true"})
+    void aLeaderWithABadDiskHoldsAcknowledgementsAndLeavesOnceItsRecordsAreReplicated(
+            DiskHealth.State disk, boolean isFull) {
+        Copy copy = new Copy("orders-0", Copy.Role.LEADER, List.of(2, 3), 2, 3, !isFull, true);
+        Signs signs = new Signs(
+                disk, isFull, Map.of(2, FETCHES, 3, FETCHES), Set.of(), true, ControllerContact.GOOD, Reports.NONE);
+        Verdict verdict = Verdict.WELL;
+        for (; nowMs < 3_000; nowMs += 100) {
+            health.onAnswer(2, true, nowMs);
+            health.onAnswer(3, true, nowMs);
+            verdict = health.onTick(signs, () -> List.of(copy.withUnreplicatedRecords(true)), true, nowMs);
+        }
+        assertThat(verdict.isAway()).isFalse();
+        assertThat(verdict.service()).isEqualTo(ServiceLevel.HOLDS_ACKNOWLEDGEMENTS);
+        assertThat(health.wantsConfirmation(nowMs - 100)).isFalse();
+
+        assertThat(health.onTick(signs, () -> List.of(copy), true, nowMs).wantsFence())
+                .isTrue();
     }
 
     @Test

@@ -33,10 +33,11 @@ final class HealthLog {
         } else if (!now.isAway() && last.isAway()) {
             warn.accept("this broker takes back its work: its trouble is over, or a partition needs it");
         }
-        if (now.neededBy() != null && last.neededBy() == null && now.trouble().isStalledDisk()) {
+        if (now.neededBy() != null && last.neededBy() == null && now.trouble() != Trouble.DISK_FULL) {
             warn.accept(
                     cause(now, disk) + ", but this broker keeps " + now.neededBy() + " and all other partitions that"
-                            + " have too few other in-sync replicas on brokers that say that they are well");
+                            + " have too few other in-sync replicas on brokers that say that they are well, or records that it"
+                            + " has acknowledged with acks=1 and the followers lack");
         }
         if (now.service() != last.service()) {
             warn.accept(

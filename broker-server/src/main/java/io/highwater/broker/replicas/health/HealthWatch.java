@@ -179,6 +179,11 @@ public final class HealthWatch implements LocalBroker, AutoCloseable {
         return () -> answer.isComplete() ? answer.result() : Answer.PENDING;
     }
 
+    @Override
+    public Supplier<Answer> confirmRoles() {
+        return new RoleConfirmation(controlPlane, partitions);
+    }
+
     /** A directory that is offline does not count: its replicas have left their ISRs. */
     private static boolean isWell(DescribeLogDirsResponseData described) {
         return described.errorCode() == Errors.NONE.code()

@@ -79,11 +79,12 @@ final class OwnReplicas {
                 int minInSync = partition.log().settings().replication().minInSyncReplicas();
                 boolean knowsDirectories = !view.directoryOf(nodeId).equals(Uuid.ZERO_UUID);
                 copies.add(Copies.of(
-                        nodeId,
-                        view,
-                        minInSync,
-                        !partition.leaderSide().isDiskFull(),
-                        mayGoAlone && knowsDirectories && controllerAnswers));
+                                nodeId,
+                                view,
+                                minInSync,
+                                !partition.leaderSide().isDiskFull(),
+                                mayGoAlone && knowsDirectories && controllerAnswers)
+                        .withUnreplicatedRecords(partition.leaderSide().hasUnreplicatedRecords()));
             }
         }
         return copies;

@@ -56,7 +56,7 @@ final class ControllerSide implements FencingEffect.Performer {
 
     record Heartbeat(int id, long epoch, long offset, boolean wantsFence, HealthReport report) {}
 
-    record Pulse(boolean isFenced, Reports reports) {}
+    record Pulse(boolean isFenced, Reports reports, long committedOffset) {}
 
     /** @param refusal null if the controller agrees */
     record Altered(@Nullable ProposalAnswer refusal, PartitionRegistration state) {}
@@ -89,7 +89,10 @@ final class ControllerSide implements FencingEffect.Performer {
         decide(next, !next.isActive(id), answer -> {
             unanswered--;
             answeredAtMs = node.nowMs();
-            reply.accept(answer.map(isFenced -> new Pulse(isFenced, reports.complainOf(id) ? reports : Reports.NONE)));
+            reply.accept(answer.map(isFenced -> new Pulse(
+                    isFenced,
+                    reports.complainOf(id) ? reports : Reports.NONE,
+                    voter.committed().offset())));
         });
     }
 

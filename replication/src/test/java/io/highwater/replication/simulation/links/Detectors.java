@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -113,8 +114,10 @@ final class Detectors implements LocalBroker {
     @Override
     public List<Copy> copies(DiskHealth.State state, long nowMs) {
         boolean controllerAnswers = broker.directories.isConfirmed() || nowMs - heldAtMs < MAX_UNCONFIRMED_MS;
-        return broker.replicas.keySet().stream()
-                .map(partition -> broker.metadata().copy(partition, node.id, !broker.isFull(), controllerAnswers))
+        return broker.replicas.values().stream()
+                .map(replica -> broker.metadata()
+                        .copy(replica.partition, node.id, !broker.isFull(), controllerAnswers)
+                        .withUnreplicatedRecords(replica.hasUnreplicatedRecords()))
                 .toList();
     }
 
@@ -130,6 +133,13 @@ final class Detectors implements LocalBroker {
                         answer::set,
                         failure -> answer.set(Answer.FAILED));
         return () -> Objects.requireNonNull(answer.get());
+    }
+
+    @Override
+    public Supplier<Answer> confirmRoles() {
+        AtomicLong committed = new AtomicLong(Long.MAX_VALUE);
+        broker.session.renew(committed::set);
+        return () -> broker.metadata().offset() >= committed.get() && !broker.hangs() ? Answer.WELL : Answer.PENDING;
     }
 
     private void answer(Consumer<Answer> reply) {

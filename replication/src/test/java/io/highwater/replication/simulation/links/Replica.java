@@ -41,6 +41,7 @@ final class Replica {
     private @Nullable FollowerReplica follower;
     private @Nullable PartitionRegistration state;
     private long highWatermark;
+    private long acknowledgedOffset;
     private long nextLagCheckMs;
     private boolean isPaused;
     private int failures;
@@ -57,7 +58,7 @@ final class Replica {
         }
     }
 
-    private record Parked(long endOffset, Consumer<Boolean> reply) {}
+    private record Parked(long endOffset, int acks, Consumer<Boolean> reply) {}
 
     /** @param before the same replica in a process that has crashed */
     Replica(Node node, BrokerSide broker, int partition, @Nullable Replica before) {
@@ -97,6 +98,7 @@ final class Replica {
     private void lead(Leadership leadership, LogBounds bounds) {
         follower = null;
         if (leader == null) {
+            acknowledgedOffset = 0;
             long graceMs = node.world.isEarly ? ReplicaSettings.DEFAULT_DISCONNECT_GRACE_MS : -1;
             ReplicaSettings settings = new ReplicaSettings(Metadata.MIN_IN_SYNC, MAX_LAG_MS, graceMs);
             leader = new LeaderReplica(
@@ -166,11 +168,26 @@ final class Replica {
         log.records.add(new Written(leader.leaderEpoch(), number));
         leader.onAppended(log.logEndOffset(), node.nowMs());
         if (acks == 1 && !leader.holdsAcknowledgements(node.nowMs())) {
+            acknowledgedOffset = log.logEndOffset();
             reply.accept(true);
         } else {
-            produces.add(new Parked(log.logEndOffset(), reply));
+            produces.add(new Parked(log.logEndOffset(), acks, reply));
         }
         settle(leader, List.of());
+    }
+
+    boolean hasUnreplicatedRecords() {
+        return leader != null && acknowledgedOffset > highWatermark;
+    }
+
+    private void releaseHeld() {
+        for (Parked held : List.copyOf(produces)) {
+            if (held.acks() == 1) {
+                produces.remove(held);
+                acknowledgedOffset = Math.max(acknowledgedOffset, held.endOffset());
+                held.reply().accept(true);
+            }
+        }
     }
 
     void failProduces() {
@@ -205,6 +222,9 @@ final class Replica {
     }
 
     void onTick(long nowMs) {
+        if (leader != null && !leader.holdsAcknowledgements(nowMs)) {
+            releaseHeld();
+        }
         boolean isRegular = nowMs >= nextLagCheckMs;
         nextLagCheckMs = isRegular ? nowMs + MAX_LAG_MS / 2 : nextLagCheckMs;
         if (leader != null && (isRegular || leader.nextDeadlineMs() <= nowMs)) {

@@ -6,6 +6,7 @@ import io.highwater.replication.health.Verdict;
 import io.highwater.replication.simulation.links.ControllerSide.Heartbeat;
 import io.highwater.replication.simulation.links.ControllerSide.Pulse;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 
 /** A broker's registration and heartbeats, as in {@code BrokerSession}. */
 final class Session {
@@ -67,6 +68,14 @@ final class Session {
             controller = node.voter.leader();
             beat();
         }
+    }
+
+    /** Tells what the controller had committed when it answered a heartbeat that is sent from now on. */
+    void renew(LongConsumer onCommittedOffset) {
+        line.<Pulse>ask(this::request, pulse -> {
+            onPulse(pulse);
+            onCommittedOffset.accept(pulse.committedOffset());
+        });
     }
 
     private void beat() {
