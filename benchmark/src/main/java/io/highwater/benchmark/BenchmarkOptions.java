@@ -1,5 +1,6 @@
 package io.highwater.benchmark;
 
+import io.highwater.benchmark.nodes.OpenClients;
 import io.highwater.benchmark.report.Headlines;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,8 +33,9 @@ record BenchmarkOptions(
         @Nullable String whyPrintOnly) {
     private static final List<String> WHOLE_SECTIONS = List.of(DistanceSection.NAME, TestKitSection.NAME);
 
-    /** The brokers inherit these, and then do not have their default settings. */
+    /** With these, the brokers or the producers do not have their usual settings. */
     private static final List<String> TUNING = List.of(
+            OpenClients.PRODUCER_VARIABLE,
             "JAVA_OPTS",
             "HIGHWATER_HEAP",
             "JAVA_TOOL_OPTIONS",
@@ -58,6 +60,7 @@ record BenchmarkOptions(
         NetworkOptions.OPTIONS.forEach(name -> parser.accepts(name).withRequiredArg());
         parser.accepts("print");
         parser.accepts("list");
+        OpenClients.producerSettings(environment); // fails before any node starts
         try {
             OptionSet given = parser.parse(words);
             Sections factors = new Sections(factor(given, "length"), factor(given, "size"));

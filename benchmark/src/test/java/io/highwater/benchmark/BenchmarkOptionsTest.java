@@ -82,6 +82,15 @@ class BenchmarkOptionsTest {
     }
 
     @Test
+    void settingsForTheProducersAreCheckedAndTheirFiguresOnlyPrinted() {
+        assertThat(BenchmarkOptions.parse(Map.of("BENCHMARK_PRODUCER", "enable.idempotence=false acks=1"))
+                        .whyPrintOnly())
+                .contains("BENCHMARK_PRODUCER");
+        assertThatThrownBy(() -> BenchmarkOptions.parse(Map.of("BENCHMARK_PRODUCER", "acks=1 idempotence=false")))
+                .hasMessageContaining("not 'idempotence=false'");
+    }
+
+    @Test
     void factorsShowInTheTableAndPathsDoNot() {
         BenchmarkOptions options = parse("--size", "2", "--data", "/mnt/disk", "growth");
         Section growth = options.sections().get(0);

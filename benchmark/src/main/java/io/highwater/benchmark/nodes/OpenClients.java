@@ -13,12 +13,16 @@ import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.consumer.ShareConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 
 /** Makes Kafka's clients for one cluster, and closes them together. */
 public final class OpenClients {
+    /** A variable, because the processes that run in namespaces of their own inherit it. */
+    public static final String PRODUCER_VARIABLE = "BENCHMARK_PRODUCER";
+
     private final Map<String, Object> connection;
     private final List<Runnable> closers = new ArrayList<>();
     private @Nullable Admin admin;
@@ -41,10 +45,27 @@ public final class OpenClients {
     }
 
     public Producer<byte[], byte[]> producer(Map<String, Object> settings) {
-        var producer = new KafkaProducer<>(with(settings), new ByteArraySerializer(), new ByteArraySerializer());
+        Map<String, Object> all = with(settings);
+        all.putAll(producerSettings(System.getenv()));
+        var producer = new KafkaProducer<>(all, new ByteArraySerializer(), new ByteArraySerializer());
         // With zero it would not wait for its thread, which could create a deleted topic again.
         closers.add(() -> producer.close(Duration.ofMillis(1)));
         return producer;
+    }
+
+    /** What the user has set for all producers. Throws {@link IllegalArgumentException} with a message for the user. */
+    public static Map<String, String> producerSettings(Map<String, String> environment) {
+        Map<String, String> settings = new HashMap<>();
+        for (String word : environment.getOrDefault(PRODUCER_VARIABLE, "").split("\\s+", -1)) {
+            String[] parts = word.split("=", 2);
+            if (parts.length == 2 && ProducerConfig.configNames().contains(parts[0])) {
+                settings.put(parts[0], parts[1]);
+            } else if (!word.isEmpty()) {
+                throw new IllegalArgumentException(
+                        PRODUCER_VARIABLE + " takes settings of a producer as NAME=VALUE, not '" + word + "'");
+            }
+        }
+        return settings;
     }
 
     public Consumer<byte[], byte[]> consumer(Map<String, Object> settings) {
