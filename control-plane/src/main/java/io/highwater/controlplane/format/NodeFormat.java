@@ -22,11 +22,7 @@ public final class NodeFormat {
      * @throws ControlPlaneException with what is wrong and how to mend it, on one line
      */
     public static void check(NodeSettings settings, @Nullable String clusterId) {
-        FormattedDirectories directories = load(settings);
-        directories.requireStartable(clusterId);
-        if (directories.complete()) {
-            var unused = directories.identity(false);
-        }
+        load(settings).requireStartable(clusterId);
     }
 
     /** Like {@link #check}, for a start after {@link #formatForStart}. Asks no other controller. */
@@ -108,6 +104,7 @@ public final class NodeFormat {
     public static NodeIdentity readOrFormat(NodeSettings settings, @Nullable String clusterId) {
         FormattedDirectories directories = load(settings);
         directories.requireStartable(clusterId);
+        directories = directories.withDirectoryIds();
         return directories.complete()
                 ? directories.identity(false)
                 : directories.format(clusterId, null, FirstMetadata.DEFAULT, OtherControllers.NOT_ASKED);

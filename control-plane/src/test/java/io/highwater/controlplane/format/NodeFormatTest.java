@@ -40,6 +40,23 @@ class NodeFormatTest {
     }
 
     @Test
+    void aDirectoryOfAnOldKafkaGetsItsIdAtTheFirstStart() throws IOException {
+        NodeSettings node = node(1, "a", "b").build();
+        NodeIdentity formatted = NodeFormat.readOrFormat(node, null);
+        String old = "version=1\nnode.id=1\ncluster.id=" + formatted.clusterId() + "\n";
+        Path file = Files.writeString(root.resolve("b/meta.properties"), old);
+
+        NodeFormat.check(node, null);
+        assertThat(file).hasContent(old);
+        NodeIdentity started = NodeFormat.readOrFormat(node, null);
+
+        assertThat(started.directories())
+                .hasSize(2)
+                .contains(formatted.directories().get(0));
+        assertThat(NodeFormat.readOrFormat(node, null)).isEqualTo(started);
+    }
+
+    @Test
     void aBrokerGetsNoSnapshot() {
         NodeSettings broker = NodeSettings.node(2, Role.BROKER)
                 .logDirectories(root.resolve("a"))
