@@ -56,7 +56,7 @@ public final class MetadataLogParsers {
                     Path file = directory.resolve(input.among(files));
                     Files.write(file, SampleBatches.mended(input));
                     try {
-                        return new MetadataLogCheck(directory).findDamage(true).isEmpty();
+                        return new MetadataLogCheck(directory).findDamage().isEmpty();
                     } finally {
                         Files.write(file, input.among(seeds).bytes());
                     }

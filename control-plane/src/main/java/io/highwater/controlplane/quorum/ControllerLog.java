@@ -42,10 +42,15 @@ final class ControllerLog implements RaftLog {
     /** The end of the log that this one replaces; null once it is reached. */
     private volatile @Nullable LogEnd owed;
 
+    /** The library's end when this controller was last elected, and that of the records then. */
+    private LogEnd atElection = LogEnd.EMPTY;
+
+    private LogEnd beforeElection = LogEnd.EMPTY;
+
     ControllerLog(RaftLog log, Path directory) throws IOException {
         this.log = log;
         this.directory = directory;
-        this.owed = FlushedEnd.read(directory).filter(end()::isBefore).orElse(null);
+        this.owed = FlushedEnd.read(directory).filter(end()::lacksRecordsOf).orElse(null);
         this.flushed = new FlushedEnd(directory);
     }
 
@@ -62,6 +67,8 @@ final class ControllerLog implements RaftLog {
                     "this controller was elected before it had copied the metadata log again up to " + owed
                             + ": start it when another one leads");
         }
+        beforeElection = end();
+        atElection = new LogEnd(epoch, beforeElection.offset());
         log.initializeLeaderEpoch(epoch);
     }
 
@@ -129,8 +136,10 @@ final class ControllerLog implements RaftLog {
         }
     }
 
+    /** Of the records. The library counts an epoch from its election on, but a leader that stops then appends nothing. */
     private LogEnd end() {
-        return new LogEnd(log.lastFetchedEpoch(), log.endOffset().offset());
+        LogEnd end = new LogEnd(log.lastFetchedEpoch(), log.endOffset().offset());
+        return end.equals(atElection) ? beforeElection : end;
     }
 
     private void store(LogEnd end, boolean force) {

@@ -8,6 +8,14 @@ record LogEnd(int epoch, long offset) {
         return epoch != other.epoch ? epoch < other.epoch : offset < other.offset;
     }
 
+    /**
+     * Whether records are missing of a log that was flushed up to there. An epoch alone is no record: release 0.6 has
+     * stored one that was begun without any.
+     */
+    boolean lacksRecordsOf(LogEnd flushed) {
+        return isBefore(flushed) && offset != flushed.offset;
+    }
+
     @Override
     public String toString() {
         return "offset " + offset + " in epoch " + epoch;

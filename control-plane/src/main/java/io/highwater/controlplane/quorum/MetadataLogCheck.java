@@ -1,16 +1,21 @@
 package io.highwater.controlplane.quorum;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.apache.kafka.common.message.VotersRecord;
 import org.apache.kafka.common.record.internal.ControlRecordType;
+import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.raft.ControlRecord;
 import org.apache.kafka.raft.ElectionState;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * the library does. Blocks on the disk.
  */
 final class MetadataLogCheck {
+    /** The library's list of the epochs, each with its first offset. */
+    static final String EPOCHS = "leader-epoch-checkpoint";
+
     /** The library writes the digits of the JVM's locale, which in the test kit is the user's. */
     private static final Pattern SEGMENT = Pattern.compile("\\p{Nd}{20}\\.log");
 
@@ -32,37 +40,42 @@ final class MetadataLogCheck {
     private final NavigableMap<Long, Integer> epochsByStart = new TreeMap<>();
     private LogEnd snapshotEnd = LogEnd.EMPTY;
     private LogEnd end = LogEnd.EMPTY;
+    private boolean onlyEndsEarly;
+    private boolean namesOneVoter;
 
     MetadataLogCheck(Path directory) throws IOException {
         this.directory = directory;
         this.flushed = FlushedEnd.read(directory);
     }
 
-    /**
-     * Says what is damaged, and where.
-     *
-     * @param mustHaveVoted whether a log with records needs a {@code quorum-state}
-     */
-    Optional<String> findDamage(boolean mustHaveVoted) throws IOException {
+    /** Says what is damaged, and where. */
+    Optional<String> findDamage() throws IOException {
         List<Path> snapshots = files(SNAPSHOT);
         String damage = snapshots.isEmpty() ? null : inSnapshot(snapshots.get(snapshots.size() - 1));
         if (damage == null) {
             damage = inSegments(files(SEGMENT));
         }
-        if (damage == null && flushed.filter(end()::isBefore).isPresent()) {
-            damage = "it ends at " + end() + ", but was flushed up to " + flushed.get();
+        if (damage == null) {
+            damage = inEpochs();
         }
-        return Optional.ofNullable(damage == null ? inQuorumState(mustHaveVoted) : damage);
+        if (damage == null && flushed.filter(end::lacksRecordsOf).isPresent()) {
+            onlyEndsEarly = true;
+            damage = "it ends at " + end + ", but was flushed up to " + flushed.get();
+        }
+        return Optional.ofNullable(damage);
+    }
+
+    /**
+     * Whether the only damage is an early end, and the library can fetch the rest. It cannot if these records name one
+     * voter, who would elect itself.
+     */
+    boolean canBeContinued() {
+        return onlyEndsEarly && !namesOneVoter;
     }
 
     /** Where the newest snapshot ends; 0 without one. */
     long snapshotOffset() {
         return snapshotEnd.offset();
-    }
-
-    /** The end of what was found good. */
-    private LogEnd end() {
-        return end.offset() < snapshotEnd.offset() ? snapshotEnd : end;
     }
 
     /** The epochs of the batches that were found good, by their first offsets. */
@@ -80,6 +93,7 @@ final class MetadataLogCheck {
             RecordBatch batch = batches.next();
             for (; batch != null && batch.baseOffset() == nextOffset; batch = batches.next()) {
                 nextOffset = batch.nextOffset();
+                noteVoters(batch);
                 hasEnded = is(ControlRecordType.SNAPSHOT_FOOTER, batch);
             }
             return hasEnded && batches.isAtEnd()
@@ -100,8 +114,12 @@ final class MetadataLogCheck {
                 return damage;
             }
         }
-        if (epochsByStart.isEmpty()) {
-            end = snapshotEnd;
+        Map.Entry<Long, Integer> atSnapshot = epochsByStart.lowerEntry(snapshotEnd.offset());
+        if (epochsByStart.isEmpty() || end.isBefore(snapshotEnd)) {
+            end = snapshotEnd; // also after a crash between the leader's snapshot and the removal of the log
+        } else if (end.offset() < snapshotEnd.offset()
+                || (atSnapshot != null && atSnapshot.getValue() != snapshotEnd.epoch())) {
+            return "its epochs do not fit the snapshot, which ends at " + snapshotEnd;
         }
         return null;
     }
@@ -114,6 +132,9 @@ final class MetadataLogCheck {
                     epochsByStart.put(batch.baseOffset(), batch.partitionLeaderEpoch());
                 }
                 end = new LogEnd(batch.partitionLeaderEpoch(), batch.nextOffset());
+                if (end.offset() > snapshotEnd.offset()) {
+                    noteVoters(batch);
+                }
             }
             long position = batches.position();
             if (batch == null && (batches.isAtEnd() || (isLast && mayBeUnflushed(batches)))) {
@@ -127,29 +148,56 @@ final class MetadataLogCheck {
     private boolean follows(RecordBatch batch) {
         int epoch = batch.partitionLeaderEpoch();
         boolean mayChangeEpoch = epochsByStart.isEmpty() || is(ControlRecordType.LEADER_CHANGE, batch);
-        return batch.baseOffset() == end.offset()
-                && (mayChangeEpoch ? epoch > end.epoch() : epoch == end.epoch())
-                && (batch.nextOffset() != snapshotEnd.offset() || epoch == snapshotEnd.epoch());
+        return batch.baseOffset() == end.offset() && (mayChangeEpoch ? epoch > end.epoch() : epoch == end.epoch());
     }
 
     /** Whether a crash explains bad bytes at the end. Without a flushed end it does not if a good batch follows. */
     private boolean mayBeUnflushed(StoredBatches batches) throws IOException {
-        return flushed.isPresent() ? !end.isBefore(flushed.get()) : batches.next() == null;
+        return flushed.isPresent() ? !end.lacksRecordsOf(flushed.get()) : batches.next() == null;
     }
 
-    private @Nullable String inQuorumState(boolean mustHaveVoted) {
+    /**
+     * No later batch confirms the epoch of the last election. It is wrong if two other files say so. A {@code quorum-state}
+     * that is only missing or old is no damage: see {@link QuorumStateFile#readElectionState}.
+     */
+    private @Nullable String inEpochs() throws IOException {
         Optional<ElectionState> state;
         try {
             state = new QuorumStateFile(directory).readElectionState();
         } catch (RuntimeException unreadable) {
             return "quorum-state cannot be read";
         }
-        if (state.isEmpty()) {
-            return mustHaveVoted && end().offset() > 0 ? "quorum-state is missing" : null;
+        Path file = directory.resolve(EPOCHS);
+        if (epochsByStart.isEmpty() || Files.notExists(file)) {
+            return null;
         }
-        return state.get().epoch() < end().epoch()
-                ? "quorum-state has epoch " + state.get().epoch() + ", but the log has epoch " + end().epoch()
-                : null;
+        long start = epochsByStart.lastKey();
+        int epoch = epochsByStart.lastEntry().getValue();
+        boolean isUnknown = state.filter(known -> known.epoch() < epoch).isPresent();
+        for (String entry : Files.readAllLines(file, StandardCharsets.ISO_8859_1)) {
+            boolean wasFlushed = flushed.filter(stored -> entry.equals(stored.epoch() + " " + start))
+                    .isPresent();
+            if (entry.endsWith(" " + start) && !entry.equals(epoch + " " + start) && (wasFlushed || isUnknown)) {
+                return "the batch at offset " + start + " has epoch " + epoch + ", which " + EPOCHS + " and "
+                        + (wasFlushed ? FlushedEnd.FILE : "quorum-state") + " contradict";
+            }
+        }
+        return null;
+    }
+
+    private void noteVoters(RecordBatch batch) {
+        try {
+            if (!batch.isControlBatch() || batch.isCompressed()) {
+                return;
+            }
+            for (Record record : batch) {
+                if (ControlRecord.of(record.key(), record.value()).message() instanceof VotersRecord voters) {
+                    namesOneVoter = voters.voters().size() == 1;
+                }
+            }
+        } catch (RuntimeException unreadable) {
+            namesOneVoter = true; // it may
+        }
     }
 
     /** False also for a batch that cannot be read. The library never compresses one. */

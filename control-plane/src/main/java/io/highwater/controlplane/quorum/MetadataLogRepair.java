@@ -28,15 +28,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes a metadata log fit for the library, or refuses the start. A damaged log is kept aside and copied again, but only
- * when another controller leads, and so has all committed records. Blocks.
+ * Makes a metadata log fit for the library, or refuses the start. A damaged log is kept aside and copied again. A
+ * controller does so only when another one leads, and so has all committed records. Blocks.
  */
 public final class MetadataLogRepair {
     /** In the log's directory, where Kafka ignores it. The next repair replaces files of the same names. */
     static final String ASIDE = "damaged";
 
     private static final Logger LOG = LoggerFactory.getLogger(MetadataLogRepair.class);
-    private static final String EPOCHS = "leader-epoch-checkpoint";
     private static final Pattern EPOCH_ENTRY = Pattern.compile("\\d+ (\\d{1,18})");
     private static final String TOPIC_ID = "partition.metadata";
 
@@ -62,31 +61,42 @@ public final class MetadataLogRepair {
 
     /** What the check of a start finds in the log's directory, whatever the node's settings. Changes nothing. */
     public static Optional<String> findDamage(Path directory) throws IOException {
-        return new MetadataLogCheck(directory).findDamage(false);
+        return new MetadataLogCheck(directory).findDamage();
     }
 
     /** @throws ControlPlaneException with the damage and the next step; then the log is unchanged */
     void run() throws IOException {
         MetadataLogCheck check = new MetadataLogCheck(directory);
-        Optional<String> damage = check.findDamage(isController && knowsOthers);
+        Optional<String> damage = check.findDamage();
         if (damage.isEmpty()) {
             removeWrongDerivedFiles(check);
             return;
         }
+        if (isController && knowsOthers && isUnfinishedCopy(check)) {
+            LOG.warn("the copy of the metadata log in {} goes on: {}", directory, damage.get());
+            removeWrongDerivedFiles(check);
+            return;
+        }
         String finding = finding(directory, damage.get());
+        if (isController) {
+            rememberPromises(awaitLeader(finding));
+        } else {
+            LOG.warn(finding);
+        }
+        moveAside();
+        LOG.warn("the metadata log is copied again; the old files are in {}", directory.resolve(ASIDE));
+    }
+
+    /** If the folder is of an earlier repair and the log was cut since, {@link ControllerLog} guards the votes all the same. */
+    private boolean isUnfinishedCopy(MetadataLogCheck check) {
+        return check.canBeContinued() && Files.isDirectory(directory.resolve(ASIDE));
+    }
+
+    private Leader awaitLeader(String finding) {
         if (knowsOthers) {
             LOG.warn("{}; looking for a controller that leads", finding);
         }
-        Leader source =
-                leader.get().orElseThrow(() -> new ControlPlaneException(Reason.DISK, refusal(finding, knowsOthers)));
-        if (isController) {
-            rememberPromises(source);
-        }
-        moveAside();
-        LOG.warn(
-                "the metadata log is copied again from controller {}; the old files are in {}",
-                source.id(),
-                directory.resolve(ASIDE));
+        return leader.get().orElseThrow(() -> new ControlPlaneException(Reason.DISK, refusal(finding, knowsOthers)));
     }
 
     private static String finding(Path directory, String damage) {
@@ -157,7 +167,7 @@ public final class MetadataLogRepair {
     /** The library writes them again, as it does all indexes at each start. */
     private void removeWrongDerivedFiles(MetadataLogCheck check) throws IOException {
         removeUnless(TOPIC_ID, lines -> lines.equals(List.of("version: 0", "topic_id: " + Uuid.METADATA_TOPIC_ID)));
-        removeUnless(EPOCHS, lines -> matches(lines, check.epochsByStart(), check.snapshotOffset()));
+        removeUnless(MetadataLogCheck.EPOCHS, lines -> matches(lines, check.epochsByStart(), check.snapshotOffset()));
     }
 
     /** The file begins at the log's start, which may lie within its first segment. */

@@ -147,7 +147,7 @@ public final class QuorumNode {
                 listenerName,
                 executor,
                 peers,
-                this::lacksOwnEpoch,
+                new ForgottenEpochs(settings.nodeId(), this::leader),
                 earlyElection,
                 catchUp);
         this.client = RaftClients.create(
@@ -192,18 +192,6 @@ public final class QuorumNode {
     /** Whether the settings name another controller. */
     public boolean knowsOthers() {
         return knowsOthers;
-    }
-
-    private boolean lacksOwnEpoch(int leaderId, int leaderEpoch) {
-        return leaderId == settings.nodeId() && isNewTo(client.leaderAndEpoch(), leaderId, leaderEpoch);
-    }
-
-    /**
-     * Whether this leader is not in a quorum state. The epoch itself may be, because requests of other controllers
-     * contain it without its leader.
-     */
-    static boolean isNewTo(LeaderAndEpoch known, int leaderId, int leaderEpoch) {
-        return leaderEpoch > known.epoch() || (leaderEpoch == known.epoch() && !known.isLeader(leaderId));
     }
 
     private void initialize(Path directory, StaticConfig config, Metrics metrics) {

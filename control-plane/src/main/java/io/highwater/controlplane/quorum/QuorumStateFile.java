@@ -39,6 +39,13 @@ public final class QuorumStateFile implements QuorumStateStore {
         this.file = metadataLog.resolve(FileQuorumStateStore.DEFAULT_FILE_NAME);
     }
 
+    /**
+     * Empty without the file, which Strimzi deletes before every start. As in Kafka, the node then begins in the epoch of
+     * its last record, and has forgotten its votes in later ones. That costs nothing once the winner's first record is in
+     * its log. But if it restarts in the middle of an election, it can vote twice in one epoch, or follow the leader that
+     * it has voted out. Two leaders can then write different records at one offset, and committed metadata can be lost.
+     * To refuse the start would not bring the vote back, and would keep every such cluster down.
+     */
     @Override
     public Optional<ElectionState> readElectionState() {
         return Files.exists(file)

@@ -8,7 +8,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.message.FetchResponseData;
-import org.apache.kafka.common.message.VoteResponseData;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -18,15 +17,12 @@ import org.apache.kafka.raft.RaftRequest;
 import org.apache.kafka.raft.RaftResponse;
 import org.apache.kafka.raft.RaftUtil;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Sends the requests of Kafka's quorum client to other controllers. If a controller cannot be reached, the library gets
  * an error response, as it expects.
  */
 public final class RaftChannel implements NetworkChannel {
-    private static final Logger LOG = LoggerFactory.getLogger(RaftChannel.class);
     private static final long UNUSABLE_ANSWER_PAUSE_MS = 1_000;
 
     /** A fetch waits for half a second, and times out after a second at the earliest. */
@@ -50,10 +46,9 @@ public final class RaftChannel implements NetworkChannel {
     private final ListenerName listenerName;
     private final ControlExecutor executor;
     private final Observer observer;
-    private final OwnEpochs ownEpochs;
+    private final ForgottenEpochs forgottenEpochs;
     private final EarlyElection earlyElection;
     private final CatchUp catchUp;
-    private boolean saidForgotten;
     private final AtomicInteger correlationId = new AtomicInteger();
 
     /** The last leader in a response that contained its address. */
@@ -61,30 +56,20 @@ public final class RaftChannel implements NetworkChannel {
 
     private volatile @Nullable LeaderContact lastLeaderContact;
 
-    /** The leader epochs of this node, according to its quorum state. */
-    @FunctionalInterface
-    interface OwnEpochs {
-        /** Whether the leader is this node, but its quorum state does not have that epoch. */
-        boolean lack(int leaderId, int leaderEpoch);
-    }
-
-    /**
-     * @param ownEpochs tell whether another controller knows an epoch of this node that it has lost itself
-     * @param earlyElection gets notice of whether the leader answers
-     */
+    /** @param earlyElection gets notice of whether the leader answers */
     RaftChannel(
             NodeClient client,
             ListenerName listenerName,
             ControlExecutor executor,
             Observer observer,
-            OwnEpochs ownEpochs,
+            ForgottenEpochs forgottenEpochs,
             EarlyElection earlyElection,
             CatchUp catchUp) {
         this.client = client;
         this.listenerName = listenerName;
         this.executor = executor;
         this.observer = observer;
-        this.ownEpochs = ownEpochs;
+        this.forgottenEpochs = forgottenEpochs;
         this.earlyElection = earlyElection;
         this.catchUp = catchUp;
     }
@@ -134,7 +119,7 @@ public final class RaftChannel implements NetworkChannel {
                         return CompletableFuture.completedFuture(
                                 inbound(request, unreachable(request, Errors.BROKER_NOT_AVAILABLE)));
                     }
-                    if (response != null && isForgottenEpoch(response.data())) {
+                    if (response != null && !forgottenEpochs.makeUsable(response.data())) {
                         return later(inbound(request, unreachable(request, Errors.BROKER_NOT_AVAILABLE)));
                     }
                     if (response != null && response.data() instanceof FetchResponseData fetched) {
@@ -166,30 +151,6 @@ public final class RaftChannel implements NetworkChannel {
         CompletableFuture<RaftResponse.Inbound> delayed = new CompletableFuture<>();
         executor.after(UNUSABLE_ANSWER_PAUSE_MS, () -> delayed.complete(answer));
         return delayed;
-    }
-
-    /**
-     * If the disk of this node was emptied, responses may name it as leader of an epoch that it does not know. The
-     * library would fail then. But the others will elect another leader soon.
-     */
-    private boolean isForgottenEpoch(ApiMessage answer) {
-        boolean forgotten = false;
-        if (answer instanceof FetchResponseData fetched) {
-            forgotten = fetched.responses().stream()
-                    .flatMap(topic -> topic.partitions().stream())
-                    .map(FetchResponseData.PartitionData::currentLeader)
-                    .anyMatch(leader -> ownEpochs.lack(leader.leaderId(), leader.leaderEpoch()));
-        } else if (answer instanceof VoteResponseData vote) {
-            forgotten = vote.topics().stream()
-                    .flatMap(topic -> topic.partitions().stream())
-                    .anyMatch(leader -> ownEpochs.lack(leader.leaderId(), leader.leaderEpoch()));
-        }
-        if (forgotten && !saidForgotten) {
-            saidForgotten = true;
-            LOG.warn("another controller names this node as the leader of an epoch that is not in its quorum state, as"
-                    + " if the metadata directory had been emptied; waiting for another leader to be elected");
-        }
-        return forgotten;
     }
 
     private void remember(int leaderId, FetchResponseData.NodeEndpointCollection endpoints) {

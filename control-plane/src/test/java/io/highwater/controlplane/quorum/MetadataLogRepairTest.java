@@ -2,6 +2,7 @@ package io.highwater.controlplane.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import io.highwater.controlplane.NodeSettings;
@@ -21,11 +22,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordingFile;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.LeaderChangeMessage;
+import org.apache.kafka.common.message.VotersRecord;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.utils.internals.Crc32C;
@@ -36,6 +39,7 @@ import org.apache.kafka.raft.LogOffsetMetadata;
 import org.apache.kafka.raft.RaftLog;
 import org.apache.kafka.server.common.KRaftVersion;
 import org.apache.kafka.server.common.OffsetAndEpoch;
+import org.apache.kafka.snapshot.RawSnapshotWriter;
 import org.apache.kafka.snapshot.RecordsSnapshotWriter;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -64,12 +68,7 @@ class MetadataLogRepairTest {
                 appendEpoch(log, epoch);
             }
             log.updateHighWatermark(new LogOffsetMetadata(6));
-            try (var snapshot = new RecordsSnapshotWriter.Builder()
-                    .setRawSnapshotWriter(
-                            log.createNewSnapshot(new OffsetAndEpoch(6, 2)).orElseThrow())
-                    .build(MetadataRecordSerde.INSTANCE)) {
-                snapshot.freeze();
-            }
+            freeze(log.createNewSnapshot(new OffsetAndEpoch(6, 2)));
         });
         // The library makes a snapshot read-only, which stops all but root.
         assertThat(files(".checkpoint").get(0).toFile().setWritable(true)).isTrue();
@@ -117,7 +116,6 @@ class MetadataLogRepairTest {
     void aMissingFileIsFoundUnlessTheSnapshotHasItsRecords() throws IOException {
         List<Path> needed = new ArrayList<>(files(".log"));
         needed.remove(0);
-        needed.addAll(files("quorum-state"));
         for (Path file : needed) {
             Path away = Files.move(file, root.resolve("away"));
             assertThat(damage()).as("without %s", file).isPresent();
@@ -167,7 +165,7 @@ class MetadataLogRepairTest {
         Path copy = directory.resolve("truncated/0000000003-00000000000000000012");
         assertThat(directory.resolve("truncated").toFile().list()).hasSize(1);
         assertThat(FlushedEnd.read(copy)).contains(END);
-        assertThat(new MetadataLogCheck(copy).findDamage(true)).isEmpty();
+        assertThat(new MetadataLogCheck(copy).findDamage()).isEmpty();
     }
 
     @Test
@@ -250,14 +248,119 @@ class MetadataLogRepairTest {
         });
 
         assertThat(directory.resolve(MetadataLogRepair.ASIDE)).isDirectoryContaining("glob:**.log");
-        assertThat(damage()).as("after a restart in between").isPresent();
-        withLog(Optional.of(new Leader(2, END.epoch(), 10)), opened -> {
-            for (int epoch = 1; epoch <= END.epoch(); epoch++) {
+        List<Path> aside = files(directory.resolve(MetadataLogRepair.ASIDE), "");
+        withLog(NO_LEADER, opened -> {
+            assertThat(opened.log().endOffset().offset())
+                    .as("after a stop in between")
+                    .isEqualTo(4);
+            assertThat(opened.mayVoteFor(new LogEnd(3, 11))).isFalse();
+            for (int epoch = 2; epoch <= END.epoch(); epoch++) {
                 appendEpoch(opened.log(), epoch);
             }
             opened.log().initializeLeaderEpoch(4);
         });
         assertThat(damage()).isEmpty();
+        assertThat(files(directory.resolve(MetadataLogRepair.ASIDE), "")).isEqualTo(aside);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void anUnfinishedCopyGoesOnUnlessItsOnlyVoterWouldElectItself(int voters) throws IOException {
+        Files.write(files(".log").get(1), new byte[0]);
+        VotersRecord named = new VotersRecord()
+                .setVoters(IntStream.rangeClosed(1, voters)
+                        .mapToObj(id -> new VotersRecord.Voter().setVoterId(id))
+                        .toList());
+
+        withLog(
+                Optional.of(new Leader(2, END.epoch(), 10)),
+                opened -> opened.log()
+                        .appendAsFollower(MemoryRecords.withVotersRecord(0, 0, 1, ByteBuffer.allocate(256), named), 1));
+
+        assertThat(catchThrowable(() -> withLog(NO_LEADER, opened -> {})) == null)
+                .isEqualTo(voters > 1);
+    }
+
+    @Test
+    void aLogThatEndsEarlyBetweenTwoBatchesIsRefused() throws IOException {
+        Files.delete(files(".log").get(files(".log").size() - 1));
+
+        assertThatThrownBy(() -> withLog(NO_LEADER, opened -> {})).hasMessageContaining("but was flushed up to " + END);
+    }
+
+    @Test
+    void aBrokerNeedsNoLeaderToPutItsDamagedLogAside() throws IOException {
+        Files.write(files(".log").get(1), new byte[0]);
+
+        new MetadataLogRepair(directory, false, true, () -> NO_LEADER).run();
+
+        assertThat(files("")).containsExactly(directory.resolve(MetadataLogRepair.ASIDE));
+    }
+
+    @Test
+    void anEpochWithoutARecordDoesNotCountAsFlushed() throws IOException {
+        withLog(NO_LEADER, opened -> {
+            opened.log().initializeLeaderEpoch(4);
+            opened.log().initializeLeaderEpoch(5);
+            opened.log().flush(true);
+        });
+
+        assertThat(FlushedEnd.read(directory)).contains(END);
+    }
+
+    @Test
+    void anEpochWithoutARecordThatAnEarlierReleaseHasStoredIsNoDamage() throws IOException {
+        withLog(NO_LEADER, opened -> opened.log().initializeLeaderEpoch(4));
+        try (FlushedEnd flushed = new FlushedEnd(directory)) {
+            flushed.write(new LogEnd(4, END.offset()));
+        }
+
+        withLog(NO_LEADER, opened -> {
+            assertThat(opened.mayVoteFor(END)).isTrue();
+            opened.log().initializeLeaderEpoch(5);
+            opened.log().flush(true);
+        });
+
+        assertThat(FlushedEnd.read(directory)).contains(END);
+    }
+
+    @Test
+    void anOldOrMissingQuorumStateIsNoDamage() throws IOException {
+        QuorumStateFile state = new QuorumStateFile(directory);
+        state.writeElectionState(ElectionState.withUnknownLeader(1, Set.of()), KRaftVersion.KRAFT_VERSION_1);
+        assertThat(damage()).isEmpty();
+
+        state.clear();
+        assertThat(damage()).isEmpty();
+    }
+
+    @ParameterizedTest(name = "epoch {0} without {1}")
+    @CsvSource({"5, quorum-state", "15, quorum-state", "15, .highwater-flushed"})
+    void aWrongEpochOfTheLastElectionIsFound(byte epoch, String missing) throws IOException {
+        withLog(NO_LEADER, opened -> {
+            opened.log().appendAsFollower(election(END.offset(), 7), 7);
+            opened.log().flush(false);
+        });
+        new QuorumStateFile(directory)
+                .writeElectionState(ElectionState.withUnknownLeader(7, Set.of()), KRaftVersion.KRAFT_VERSION_1);
+        Files.delete(directory.resolve(missing));
+        Path last = files(".log").get(files(".log").size() - 1);
+        byte[] bytes = Files.readAllBytes(last);
+        bytes[bytes.length - election(0, 7).sizeInBytes() + 15] = epoch;
+        Files.write(last, bytes);
+
+        assertThat(damage().orElseThrow()).contains("has epoch " + epoch);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {10, 12, 20})
+    void aCrashBetweenTheLeadersSnapshotAndTheRemovalOfTheLogIsNoDamage(long offset) {
+        withLog(NO_LEADER, opened -> freeze(opened.log().createNewSnapshotUnchecked(new OffsetAndEpoch(offset, 4))));
+
+        withLog(
+                NO_LEADER,
+                opened -> assertThat(opened.log().endOffset().offset()).isEqualTo(offset));
+        withLog(NO_LEADER, opened -> assertThat(opened.log().lastFetchedEpoch()).isEqualTo(4));
     }
 
     @Test
@@ -284,13 +387,23 @@ class MetadataLogRepairTest {
         assertThat(FlushedEnd.read(directory)).contains(END);
     }
 
+    private static void freeze(Optional<RawSnapshotWriter> file) {
+        try (var snapshot = new RecordsSnapshotWriter.Builder()
+                .setRawSnapshotWriter(file.orElseThrow())
+                .build(MetadataRecordSerde.INSTANCE)) {
+            snapshot.freeze();
+        }
+    }
+
+    private static MemoryRecords election(long offset, int epoch) {
+        return MemoryRecords.withLeaderChangeMessage(
+                offset, 0, epoch, ByteBuffer.allocate(256), new LeaderChangeMessage());
+    }
+
     /** Four batches of one record. */
     private static void appendEpoch(RaftLog log, int epoch) {
         long offset = log.endOffset().offset();
-        log.appendAsFollower(
-                MemoryRecords.withLeaderChangeMessage(
-                        offset, 0, epoch, ByteBuffer.allocate(256), new LeaderChangeMessage()),
-                epoch);
+        log.appendAsFollower(election(offset, epoch), epoch);
         for (int i = 1; i < 4; i++) {
             log.appendAsFollower(
                     MemoryRecords.withRecords(offset + i, Compression.NONE, epoch, new SimpleRecord(0, new byte[] {1})),
@@ -300,7 +413,7 @@ class MetadataLogRepairTest {
     }
 
     private Optional<String> damage() throws IOException {
-        return new MetadataLogCheck(directory).findDamage(true);
+        return new MetadataLogCheck(directory).findDamage();
     }
 
     private void withLog(Optional<Leader> leader, Consumer<MetadataLog> use) {
@@ -319,7 +432,11 @@ class MetadataLogRepairTest {
     }
 
     private List<Path> files(String suffix) throws IOException {
-        try (Stream<Path> all = Files.list(directory)) {
+        return files(directory, suffix);
+    }
+
+    private static List<Path> files(Path folder, String suffix) throws IOException {
+        try (Stream<Path> all = Files.list(folder)) {
             return all.filter(file -> file.toString().endsWith(suffix)).sorted().toList();
         }
     }
