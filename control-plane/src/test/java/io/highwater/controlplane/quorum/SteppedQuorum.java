@@ -22,9 +22,9 @@ import org.apache.kafka.raft.ReplicaKey;
 /** Three voters that take turns on one thread, so that a run is the same each time. Time passes while none has work. */
 final class SteppedQuorum implements AutoCloseable {
     static final List<Integer> IDS = List.of(1, 2, 3);
+    static final int MAX_STEPS = 20_000;
 
     private static final int TICK_MS = 20;
-    private static final int MAX_STEPS = 20_000;
 
     private final Path root;
     private final boolean isDynamic;
@@ -55,11 +55,14 @@ final class SteppedQuorum implements AutoCloseable {
         close();
         clock = new SteppedClock();
         turn = 0;
-        files.forEach((id, own) -> {
-            NodeSettings settings = settings(id);
-            own.replace(SteppedController.logOf(settings));
-            started.put(id, new SteppedController(settings, ReplicaKey.of(id, directoryId(id)), clock, started::get));
-        });
+        files.forEach(this::start);
+    }
+
+    /** Starts one that does not run, beside the others. */
+    void start(int id, StoredFiles files) {
+        NodeSettings settings = settings(id);
+        files.replace(SteppedController.logOf(settings));
+        started.put(id, new SteppedController(settings, ReplicaKey.of(id, directoryId(id)), clock, started::get));
     }
 
     SteppedController controller(int id) {

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.io.TempDirFactory;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -84,6 +85,34 @@ class StopSweepTest {
         }
     }
 
+    @ParameterizedTest(name = "dynamic: {0}, SIGKILL: {1}")
+    @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+    void aLeaderOrFollowerReturnsWithoutItsQuorumStateWhileTheOthersRun(
+            boolean isDynamic, boolean kills, @TempDir(factory = InMemory.class) Path directory) {
+        try (SteppedQuorum quorum = new SteppedQuorum(directory, isDynamic)) {
+            Map<Integer, StoredFiles> formatted = quorum.format();
+            for (int id : IDS) {
+                quorum.start(formatted);
+                work(quorum, Integer.MAX_VALUE);
+                SteppedController old = quorum.controller(id);
+                signal(old, kills);
+                quorum.stepUntil("its end", () -> old.left().isPresent());
+
+                quorum.start(id, old.left().orElseThrow().without("quorum-state"));
+
+                assertCommits(quorum, IDS, TOPICS);
+            }
+        }
+    }
+
+    private static void signal(SteppedController controller, boolean kills) {
+        if (kills) {
+            controller.kill();
+        } else {
+            controller.terminate();
+        }
+    }
+
     private static List<Stop> stops(int steps, boolean isDynamic) {
         List<Stop> stops = new ArrayList<>();
         int ways = 2 * ORDERS.size();
@@ -102,9 +131,13 @@ class StopSweepTest {
         int steps = 0;
         int appended = 0;
         boolean hasResigned = false;
-        while (steps < maxSteps
-                && !IDS.stream()
-                        .allMatch(id -> quorum.controller(id).committed().equals(TOPICS))) {
+        for (int turns = 0;
+                steps < maxSteps
+                        && !IDS.stream()
+                                .allMatch(
+                                        id -> quorum.controller(id).committed().equals(TOPICS));
+                turns++) {
+            assertThat(turns).as("steps of the work").isLessThan(SteppedQuorum.MAX_STEPS);
             SteppedController leader = quorum.leader().orElse(null);
             if (leader != null && appended == (hasResigned ? 1 : 0)) {
                 leader.append(TOPICS.get(appended++));
@@ -120,11 +153,7 @@ class StopSweepTest {
 
     private static void stop(SteppedQuorum quorum, Stop stop) {
         for (int id : stop.order.isEmpty() ? IDS : stop.order) {
-            if (stop.kills) {
-                quorum.controller(id).kill();
-            } else {
-                quorum.controller(id).terminate();
-            }
+            signal(quorum.controller(id), stop.kills);
             for (int step = 0; step < STEPS_BETWEEN && !stop.order.isEmpty(); step++) {
                 quorum.step();
             }
@@ -147,7 +176,8 @@ class StopSweepTest {
                 pair.replaceAll((id, files) -> forgetful.contains(id) ? files.without("quorum-state") : files);
                 try {
                     if (tried.add(new Restart(pair, committed))) {
-                        assertQuorum(quorum, pair, committed);
+                        quorum.start(pair);
+                        assertCommits(quorum, List.of(one, other), committed);
                     }
                 } catch (RuntimeException | AssertionError e) {
                     throw new AssertionError(
@@ -158,11 +188,10 @@ class StopSweepTest {
         }
     }
 
-    private static void assertQuorum(SteppedQuorum quorum, Map<Integer, StoredFiles> pair, List<String> committed) {
-        quorum.start(pair);
+    private static void assertCommits(SteppedQuorum quorum, List<Integer> ids, List<String> committed) {
         quorum.stepUntil("an election", () -> quorum.leader().isPresent());
         quorum.leader().orElseThrow().append("last");
-        for (int id : pair.keySet()) {
+        for (int id : ids) {
             List<String> topics = quorum.controller(id).committed();
             quorum.stepUntil("a commit", () -> topics.contains("last"));
             assertThat(topics.stream().limit(committed.size())).containsExactlyElementsOf(committed);

@@ -73,6 +73,7 @@ class MetadataDamageIT {
     @Test
     void inADynamicQuorum() throws Exception {
         try (ProcessQuorum cluster = new ProcessQuorum(directory, true, SMALL_FILES)) {
+            aLeaderWithoutItsQuorumStateKeepsItsLog(cluster);
             isCopiedAgain(cluster, Damage.EPOCH, Place.LEADER, false);
             aCopyByHandHelpsIfNobodyCanLead(cluster);
         }
@@ -121,6 +122,20 @@ class MetadataDamageIT {
                     .as("%s on the %s", damage, place)
                     .contains("is copied again");
         }
+        assertHasAllTopics(cluster, id);
+    }
+
+    /** Strimzi deletes the file before every start. */
+    private void aLeaderWithoutItsQuorumStateKeepsItsLog(ProcessQuorum cluster) throws Exception {
+        createTopic(cluster);
+        int id = cluster.quorum().leaderId();
+        cluster.node(id).stop();
+        Files.delete(cluster.data(id).resolve(LOG).resolve("quorum-state"));
+
+        cluster.node(id).start();
+
+        cluster.node(id).awaitServing();
+        assertThat(cluster.node(id).consoleSinceStart()).doesNotContain("is damaged", "is copied again");
         assertHasAllTopics(cluster, id);
     }
 
