@@ -18,6 +18,9 @@ import org.slf4j.LoggerFactory;
  * Decides whether a log directory has room for records. As its disk fills, the {@link AsideFiles} go first. When it is
  * full, a reserve file of zeros is deleted, so that there is space for the metadata log, checkpoints, renamed directories
  * and the next start. Records are then refused until there is enough free space again. Any thread.
+ *
+ * <p>This protects the metadata log only from this node's records. Freed space belongs to everybody, so another program
+ * can take it first, however small the steps are in which it is freed.
  */
 public final class DiskReserve {
     static final String FILE_NAME = ".highwater-headroom";
