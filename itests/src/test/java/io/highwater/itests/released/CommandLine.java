@@ -79,6 +79,12 @@ final class CommandLine {
         if (commands.contains("demo")) {
             find("(?m)^  " + FLAG, launcher("demo", "--help")).forEach(flag -> lines.add("demo flag " + flag));
         }
+        if (commands.contains("lesson")) {
+            String lesson = launcher("lesson", "help");
+            find("(?m)(?:^  highwater lesson|ID \\|) ([a-z]+)", lesson)
+                    .forEach(word -> lines.add("lesson command " + word));
+            find(FLAG, lesson).forEach(flag -> lines.add("lesson flag " + flag));
+        }
     }
 
     /** After 0.4, each command has its own help, printed from the table by which it is parsed. */

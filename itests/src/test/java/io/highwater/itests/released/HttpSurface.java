@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /** Collects the routes, JSON fields with their types, and metrics with their labels that responses have shown. */
 final class HttpSurface {
     private static final Pattern LABEL = Pattern.compile("(\\w+)=\"(?:[^\"\\\\]|\\\\.)*+\"");
+    private static final String WHOLE_VALUE = "/api/records/*/OFFSET";
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final HttpClient client =
@@ -75,7 +76,7 @@ final class HttpSurface {
             String route = addRoute(response);
             if (route.equals("/metrics")) {
                 response.body().lines().forEach(this::addMetric);
-            } else if (route.startsWith("/api/")) {
+            } else if (route.startsWith("/api/") && !route.equals(WHOLE_VALUE)) {
                 addFields(route + " ", new JsonObject(response.body()));
             }
         }
@@ -83,10 +84,20 @@ final class HttpSurface {
     }
 
     private String addRoute(HttpResponse<?> response) {
-        String route = response.uri().getPath().replaceFirst("(/topics|/partitions|/records)/.*", "$1/*");
+        String route = routeOf(response.uri().getPath());
         String type = response.headers().firstValue("Content-Type").orElse("-").replaceFirst(";.*", "");
         lines.add("route " + response.request().method() + " " + route + " " + type);
         return route;
+    }
+
+    private static String routeOf(String path) {
+        if (path.matches("/api/records/[^/]+")) {
+            return "/api/records/TOPIC";
+        }
+        if (path.matches("/api/records/[^/]+/\\d+/\\d+")) {
+            return WHOLE_VALUE;
+        }
+        return path.replaceFirst("(/topics|/partitions|/records|/settings)/.*", "$1/*");
     }
 
     void addFields(String path, @Nullable Object value) {

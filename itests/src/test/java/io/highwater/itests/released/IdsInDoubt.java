@@ -34,7 +34,22 @@ final class IdsInDoubt {
     private IdsInDoubt() {}
 
     /** A producer of a transactional id, after its last transaction. */
-    record Holder(String id, long producerId, short epoch) {}
+    record Holder(String id, long producerId, short epoch) {
+        static void write(Path file, List<Holder> holders) throws IOException {
+            Files.write(
+                    file,
+                    holders.stream()
+                            .map(each -> each.id + " " + each.producerId + " " + each.epoch)
+                            .toList());
+        }
+
+        static List<Holder> read(Path file) throws IOException {
+            return Files.readAllLines(file).stream()
+                    .map(line -> line.split(" ", -1))
+                    .map(words -> new Holder(words[0], Long.parseLong(words[1]), Short.parseShort(words[2])))
+                    .toList();
+        }
+    }
 
     static void record(Build build, Release release, Path scratch) throws Exception {
         try (BuildCluster cluster = new BuildCluster(build, scratch)) {
@@ -44,21 +59,14 @@ final class IdsInDoubt {
             node.kill();
             holders.add(commit(cluster.startFirst(Map.of()).address(), REPLACED));
             node.stop();
-            Files.write(
-                    release.file(HOLDERS),
-                    holders.stream()
-                            .map(each -> each.id + " " + each.producerId + " " + each.epoch)
-                            .toList());
+            Holder.write(release.file(HOLDERS), holders);
             Archives.pack(node.data(), release.file(DATA));
         }
     }
 
     /** Oldest first, beginning with that of {@link #REPLACED}. */
     static List<Holder> holders(Release release) throws IOException {
-        return Files.readAllLines(release.file(HOLDERS)).stream()
-                .map(line -> line.split(" ", -1))
-                .map(words -> new Holder(words[0], Long.parseLong(words[1]), Short.parseShort(words[2])))
-                .toList();
+        return Holder.read(release.file(HOLDERS));
     }
 
     /** A new producer takes the id, and commits it as a record. */

@@ -38,6 +38,15 @@ record Release(String name) {
         return found;
     }
 
+    /** Those from 0.6 on. */
+    static List<Release> withPowerLoss() throws IOException {
+        return all().stream().filter(release -> release.has(PowerLoss.DATA)).toList();
+    }
+
+    boolean has(String file) {
+        return Files.exists(file(file));
+    }
+
     Path file(String file) {
         return FOLDER.resolve(name).resolve(file);
     }
@@ -50,6 +59,9 @@ record Release(String name) {
     static Set<String> promised(String file) throws IOException {
         Set<String> promised = new TreeSet<>();
         for (Release release : all()) {
+            if (file.equals(KitRoutes.FILE) && !release.has(file)) {
+                continue;
+            }
             Set<String> lines = new TreeSet<>(Files.readAllLines(release.file(file)));
             Path replaced = release.file("replaced.txt");
             if (Files.exists(replaced)) {

@@ -27,13 +27,14 @@ class ReleaseRecorder {
         Set<String> commands = CommandLine.of(build, directory);
         boolean allFeatures = commands.stream().anyMatch(line -> line.startsWith("api broker EndTxn "));
         boolean hasTier = QueueAndTier.isOffered(commands);
+        boolean hasSearch = commands.contains("lesson command up"); // both came with 0.6
 
         Files.write(release.file("commands.txt"), commands);
         Files.write(release.file("signatures.txt"), Signatures.of(build));
         Files.write(
                 release.file("running.txt"),
                 shortened(RunningSurface.of(
-                        build, directory, allFeatures, hasTier, UnfinishedDrain.isOffered(commands))));
+                        build, directory, allFeatures, hasTier, UnfinishedDrain.isOffered(commands), hasSearch)));
         recordData(build, release, allFeatures, hasTier, false);
         recordData(build, release, allFeatures, hasTier, true);
     }
@@ -51,6 +52,15 @@ class ReleaseRecorder {
         Path folder = Files.createDirectories(release.file(""));
         Files.write(release.file("backup-fields.txt"), shortened(StoredBackups.record(build, folder, directory)));
         IdsInDoubt.record(build, release, directory.resolve("doubted"));
+    }
+
+    @Test
+    void recordPowerLossAndKitRoutes() throws Exception {
+        Build build = Build.at(home());
+        Release release = new Release(home().getFileName().toString());
+        Files.createDirectories(release.file(""));
+        PowerLoss.record(build, release, directory.resolve("power-loss"));
+        Files.write(release.file(KitRoutes.FILE), KitRoutes.of(build, directory));
     }
 
     private static Path home() throws IOException {

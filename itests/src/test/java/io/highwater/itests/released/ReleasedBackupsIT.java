@@ -40,9 +40,13 @@ class ReleasedBackupsIT {
         return Release.withBackups();
     }
 
+    /** All releases mark an unfinished restore in the same way, so one stands for them. */
     static Stream<Arguments> restores() throws IOException {
-        return releases().stream()
-                .flatMap(release -> Stream.of(Before.values()).map(before -> Arguments.of(release, before)));
+        return Stream.concat(
+                Stream.of(Arguments.of(releases().get(0), Before.AN_UNFINISHED_RESTORE)),
+                releases().stream()
+                        .flatMap(release -> Stream.of(Before.NOTHING, Before.A_WHOLE_RESTORE)
+                                .map(before -> Arguments.of(release, before))));
     }
 
     static Stream<Arguments> stores() throws IOException {
@@ -75,11 +79,17 @@ class ReleasedBackupsIT {
 
             assertThat(StoredContent.of(address, true))
                     .filteredOn(line -> !line.contains(RestoredCluster.SUSPENDED_PREFIX))
-                    .containsExactlyInAnyOrderElementsOf(Files.readAllLines(release.file(StoredBackups.CONTENT)));
+                    .containsExactlyInAnyOrderElementsOf(
+                            Files.readAllLines(release.file(StoredBackups.CONTENT)).stream()
+                                    .filter(line -> !line.contains(RestoredCluster.SUSPENDED_PREFIX))
+                                    .toList());
             assertThat(Clients.readCommittedValues(address, "transfers")).containsExactly("committed-1", "committed-2");
-            assertThat(succeeded(CommandRun.of(
-                            "restore", id, "--finish", "--json", "-c", file, "--bootstrap-server", address)))
-                    .contains(QueueAndTier.TIERED);
+            // From 0.6 on, the restored topics themselves say what is to be switched on again.
+            boolean needsBackup = !release.commands().contains("restore flag --skip-corrupt");
+            CommandRun finish = needsBackup
+                    ? CommandRun.of("restore", id, "--finish", "--json", "-c", file, "--bootstrap-server", address)
+                    : CommandRun.of("restore", "--finish", "--json", "--bootstrap-server", address);
+            assertThat(succeeded(finish)).contains(QueueAndTier.TIERED);
         }
     }
 

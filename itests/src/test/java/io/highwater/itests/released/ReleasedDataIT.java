@@ -44,6 +44,7 @@ class ReleasedDataIT {
     @MethodSource("directories")
     void opensWhole(Release release, String end, @TempDir Path scratch) throws Exception {
         Archives.unpack(release.file(end + ".zip"), directory);
+        PowerLoss.reboot(directory); // so that the machine which has recorded it is no special case
         StoppedLogs.assertUndamaged(directory);
         List<String> expected = Files.readAllLines(release.file(end + ".txt"));
         NodeProcess node = new BuildCluster(Build.current(), scratch).node(1); // only for its settings

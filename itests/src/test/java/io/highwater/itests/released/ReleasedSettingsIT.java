@@ -7,7 +7,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,24 +19,32 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** A file of settings that started a release starts this version. */
 @Tag("long")
 class ReleasedSettingsIT {
-    static List<Path> files() throws IOException {
-        List<Path> files = new ArrayList<>();
+    /** Equal files of several releases are tried once. */
+    static Collection<Path> files() throws IOException {
+        Map<List<String>, Path> files = new LinkedHashMap<>();
         for (Release release : Release.all()) {
-            files.addAll(SettingsFiles.of(release));
+            for (Path file : SettingsFiles.of(release)) {
+                files.putIfAbsent(promisedLines(file), file);
+            }
         }
-        return files;
+        return files.values();
     }
 
     @ParameterizedTest
     @MethodSource("files")
     void itStarts(Path file, @TempDir Path directory) throws IOException {
+        List<String> lines = promisedLines(file);
+
+        assertThat(lines).isNotEmpty();
+        assertThatNoException().isThrownBy(() -> new SettingsTrial(directory).startAndKill(lines));
+    }
+
+    private static List<String> promisedLines(Path file) throws IOException {
         List<String> lines = new ArrayList<>(Files.readAllLines(file));
         Path replaced = file.resolveSibling("../replaced.txt");
         if (Files.exists(replaced)) {
             lines.removeAll(Files.readAllLines(replaced));
         }
-
-        assertThat(lines).isNotEmpty();
-        assertThatNoException().isThrownBy(() -> new SettingsTrial(directory).startAndKill(lines));
+        return lines;
     }
 }

@@ -41,7 +41,12 @@ class ReleasedSurfaceIT {
         promised.removeIf(line -> !OS.LINUX.isCurrentOs() && line.matches(ONLY_ON_LINUX));
         promised.remove("field /api/why .gaps[] String"); // see below
 
-        assertNoneIsGone(promised, RunningSurface.of(Build.current(), directory, true, true, true));
+        assertNoneIsGone(promised, RunningSurface.of(Build.current(), directory, true, true, true, true));
+    }
+
+    @Test
+    void theRoutesAndFieldsOfTheTestKitRemain() throws Exception {
+        assertNoneIsGone(Release.promised(KitRoutes.FILE), KitRoutes.of(Build.current(), directory));
     }
 
     @Test

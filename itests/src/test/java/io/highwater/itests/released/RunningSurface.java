@@ -52,6 +52,9 @@ final class RunningSurface {
             "isr-changes?partition=x",
             "isr-changes?broker=x");
 
+    private static final List<String> REFUSED_SEARCHES =
+            List.of("from=x", "from=offset&at=x", "from=time&at=x", "partitions=x", "in=x", "limit=x", "cursor=x");
+
     private static final String LOCAL_V1 = """
         {"replicas":[{"topic":"copied","partitions":[0],"known":[0]}],"watermarks":[{"topic":"orders","partition":0}],
          "step":{"verb":"look","follower":-1},""";
@@ -72,7 +75,8 @@ final class RunningSurface {
         this.leader = leader;
     }
 
-    static Set<String> of(Build build, Path directory, boolean allFeatures, boolean hasTier, boolean hasDrain)
+    static Set<String> of(
+            Build build, Path directory, boolean allFeatures, boolean hasTier, boolean hasDrain, boolean hasSearch)
             throws Exception {
         Map<String, String> more = hasTier ? QueueAndTier.settings(directory.resolve("store")) : Map.of();
         try (BuildCluster cluster = new BuildCluster(build, directory);
@@ -92,6 +96,9 @@ final class RunningSurface {
                 surface.whileAWriteWaits(follower);
                 if (hasDrain) {
                     surface.addRecordsUsageAndPlans(new CommandLine(build, directory));
+                }
+                if (hasSearch) {
+                    surface.addSearchAndTopicSettings();
                 }
                 follower.stop();
             }
@@ -144,6 +151,18 @@ final class RunningSurface {
         awaitAnswer(commands, "can-stop 1", "\"offline\":[\"");
         awaitAnswer(commands, "drain --status", "\"activeController\":true");
         awaitAnswer(commands, "balance --dry-run", "\"moves\":[{");
+    }
+
+    private void addSearchAndTopicSettings() throws Exception {
+        await("/api/records/orders?from=start&limit=1&partitions=0", "\"next\":\"");
+        await("/api/records/transfers?text=committed&in=value", "\"COMMITTED\"");
+        get("/api/records/orders/0/0");
+        get("/api/settings/orders");
+        for (String query : REFUSED_SEARCHES) {
+            http.refusal(leader.http("/api/records/orders?" + query));
+        }
+        http.refusal(leader.http("/api/records/orders/0/999"));
+        http.refusal(leader.http("/api/settings/none"));
     }
 
     private void awaitAnswer(CommandLine commands, String command, String text) {

@@ -1,5 +1,6 @@
 package io.highwater.itests.released;
 
+import java.io.File;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -15,7 +16,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Lists the public classes and members of the test kit, and of the classes that run a broker inside a program. */
+/**
+ * Lists the public classes and members of the test kit, and of the classes that run a broker inside a program; also the
+ * kit's artefacts and system properties.
+ */
 final class Signatures {
     /** The classes for embedding, and the broker's types in the test kit's API. An older release may lack some. */
     private static final List<String> BROKER_CLASSES = List.of(
@@ -36,6 +40,9 @@ final class Signatures {
 
     private static final Pattern OMITTED =
             Pattern.compile("\\b(public|final|synchronized) |\\b(java\\.(lang|util)|io\\.highwater)\\.");
+
+    private static final Pattern ARTEFACT = Pattern.compile("(?m)^  <artifactId>(highwater-[a-z-]+)<");
+    private static final Pattern PROPERTY = Pattern.compile("\"(highwater\\.(?:spring|testkit)\\.[a-z.]+)\"");
 
     private Signatures() {}
 
@@ -58,9 +65,28 @@ final class Signatures {
                 }
             }
         }
+        addPublished(build.home().resolve("testkit"), lines);
         return lines.stream()
                 .map(line -> OMITTED.matcher(line).replaceAll(""))
                 .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** The Maven artefacts and the system properties, from the sources: the default build does not make all of them. */
+    private static void addPublished(Path kit, List<String> lines) throws IOException {
+        try (Stream<Path> files = Files.walk(kit)) {
+            for (Path file : files.toList()) {
+                String name = kit.relativize(file).toString().replace(File.separatorChar, '/');
+                if (name.matches("\\w+/pom\\.xml")) {
+                    ARTEFACT.matcher(Files.readString(file))
+                            .results()
+                            .forEach(found -> lines.add("artefact " + found.group(1)));
+                } else if (name.matches("(\\w+/)?src/main/.*\\.java")) {
+                    PROPERTY.matcher(Files.readString(file))
+                            .results()
+                            .forEach(found -> lines.add("property " + found.group(1)));
+                }
+            }
+        }
     }
 
     private static void add(Class<?> type, List<String> lines) {

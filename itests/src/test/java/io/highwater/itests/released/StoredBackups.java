@@ -45,7 +45,7 @@ final class StoredBackups {
         return commands.contains("command backup");
     }
 
-    /** Writes the files into {@code archives}, and returns the fields and metrics. */
+    /** Writes the files into {@code archives}, and returns the fields and metrics. Needs a build of 0.6 or later. */
     static Set<String> record(Build build, Path archives, Path scratch) throws Exception {
         StoredBackups backups = new StoredBackups(build, archives, scratch);
         backups.restore(backups.backUp());
@@ -95,6 +95,7 @@ final class StoredBackups {
             run("backup list", "-c", file);
             run("backup verify", "-c", file);
             run("backup expire", "--keep", "1", "--dry-run", "-c", file);
+            run("backup delete", id, "--dry-run", "-c", file);
         }
         Archives.pack(tierOf(scratch, "original"), archives.resolve(ORIGINAL_TIER));
         Archives.pack(storeIn(scratch), archives.resolve(STORE));
@@ -112,6 +113,7 @@ final class StoredBackups {
                     archives.resolve(CONTENT),
                     StoredContent.of(cluster.startFirst(Map.of()).address(), true));
             run("restore --finish", id, "-c", file, "--bootstrap-server", node.address());
+            run("restore --topics", "orders", id, "--as", "copy", "-c", file, "--bootstrap-server", node.address());
         }
     }
 
