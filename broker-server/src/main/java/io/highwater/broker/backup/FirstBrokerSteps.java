@@ -13,6 +13,7 @@ import io.highwater.broker.backup.store.LogIndex;
 import io.highwater.broker.backup.store.Manifest;
 import io.highwater.broker.backup.store.ObjectNames;
 import io.highwater.broker.backup.store.ProtectiveSettings;
+import io.highwater.broker.backup.store.UnfinishedTopics;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.ClusterImage;
@@ -104,6 +105,8 @@ record FirstBrokerSteps(BackupServices services, BackupStore store, List<Integer
         Backups.LOG.info("The backup {} is complete", id);
         List<String> warnings = new ArrayList<>(expire(id, progress));
         services.conditions().forEach(condition -> warnings.add(condition.text() + ". " + condition.remedy()));
+        ClusterImage image = services.controlPlane().image();
+        warnings.addAll(UnfinishedTopics.among(image.topicNames(), image));
         return new Answer(true, Results.uploaded(0), 0, manifest, warnings);
     }
 

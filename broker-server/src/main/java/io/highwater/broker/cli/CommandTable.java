@@ -167,7 +167,7 @@ enum CommandTable {
                     "try again for so long while the store fails, or the cluster that gets --topics; by default "
                             + StoreRetries.DEFAULT_WAIT_SECONDS),
             new Row(DRY_RUN, "say what would come back, and change nothing"),
-            new Row(Option.FINISH, "give the topics of the restored, running cluster their retention and tiering back"),
+            new Row(Option.FINISH, "give the restored topics of a running cluster their retention and tiering back"),
             new Row(
                     BOOTSTRAP_SERVER,
                     "the running cluster, for --topics or --finish; for --finish, " + BalanceCommandLine.DEFAULT_SERVER

@@ -9,6 +9,7 @@ import static io.highwater.itests.backup.DeletedTopics.contentOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.highwater.broker.backup.store.TopicRestoreMark;
 import io.highwater.broker.cli.CommandRun;
 import io.highwater.itests.rig.Clients;
 import io.highwater.itests.rig.ProcessCluster;
@@ -29,11 +30,13 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -43,6 +46,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -87,6 +91,8 @@ class DeletedTopicIT {
                 .config("log.retention.check.interval.ms", "3600000")
                 .config("log.cleaner.backoff.ms", "100")
                 .config("min.insync.replicas", "1")
+                .config("highwater.http.port", "0")
+                .config("create.topic.policy.class.name", NamedLimitPolicy.class.getName())
                 .start();
         deleted = new DeletedTopics(cluster);
     }
@@ -133,7 +139,10 @@ class DeletedTopicIT {
             assertThat(Clients.readAll(servers, ORDERS)).isNotEmpty().hasSizeLessThan((int)
                     deleted.recordsOf(ORDERS).count());
             if (program == Program.HIGHWATER) {
-                BackupCommands.backUp(servers); // it has half of one topic, and lacks the other
+                CommandRun backup = BackupCommands.tryBackup(servers); // it has half of one topic, and lacks the other
+                resultOf(backup);
+                assertThat(backup.err()).contains("is not complete");
+                assertThat(why("topic", ORDERS)).contains("orders is not complete", deleted.backupId);
             }
 
             again = BackupCommands.run(command);
@@ -278,6 +287,114 @@ class DeletedTopicIT {
     }
 
     @Test
+    void aWriteThatGetsNoAnswerIsGivenUpWhenItsLeaderIsReplaced() throws Exception {
+        Path client = Files.writeString(root.resolve("client.properties"), "request.timeout.ms=2000");
+        HeldRequests held =
+                cluster.requests("PRODUCE").onTopic("unanswered").nth(3).hold();
+        CompletableFuture<CommandRun> run = inBackground(() ->
+                restore(Program.HIGHWATER, "--topics clicks --as unanswered --wait 3600 --command-config " + client));
+        held.await(1);
+
+        cluster.moveLeader("unanswered", 0);
+
+        resultOf(run.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
+        held.close();
+        assertRestored(Program.HIGHWATER, CLICKS, "unanswered");
+    }
+
+    @Test
+    void aSecondRunWaitsForABatchThatIsStoredAndNotCommitted() throws Exception {
+        String options = "--topics clicks --as uncommitted";
+        cluster.createTopic("uncommitted", List.of(List.of(1, 2)), Map.of("min.insync.replicas", "2"));
+        HeldRequests write =
+                cluster.requests("PRODUCE").onTopic("uncommitted").nth(1).hold();
+        CompletableFuture<CommandRun> first = inBackground(() -> restore(Program.HIGHWATER, options));
+        write.await(1);
+        try (HeldRequests fetches =
+                cluster.broker(1).requests("FETCH").fromBroker(2).hold()) {
+            fetches.await(1);
+            write.close();
+            await().atMost(TIMEOUT).until(() -> cluster.state("uncommitted", 0).logEndOffset(1) > 0);
+
+            assertThat(errorOf(restore(Program.HIGHWATER, options + " --wait 0 --dry-run")))
+                    .contains("has not committed offset");
+        }
+
+        resultOf(first.get());
+        assertRestored(Program.HIGHWATER, CLICKS, "uncommitted");
+    }
+
+    @Test
+    void aDryRunMeetsThePolicyThatTheRealRunMeets() throws Exception {
+        Map<String, String> refusals = Map.of(
+                "--topics compression.type --as capped-large", "refuses max.message.bytes",
+                "--topics prices --as no.retention.ms", "refuses retention.ms");
+        refusals.forEach((options, refusal) -> {
+            assertThat(errorOf(restore(Program.HIGHWATER, options + " --dry-run")))
+                    .contains(refusal);
+            assertThat(errorOf(restore(Program.HIGHWATER, options))).contains(refusal);
+        });
+        assertThat(Clients.admin(cluster).listTopics().names().get()).doesNotContain("capped-large");
+
+        resultOf(restore(Program.HIGHWATER, "--topics stamped --as capped-small"));
+        CommandRun unmarked = restore(Program.HIGHWATER, "--topics stamped --as no." + TopicRestoreMark.SETTING);
+
+        resultOf(unmarked);
+        assertThat(unmarked.out()).contains("neither why nor --finish");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"HIGHWATER", "KAFKA"})
+    void finishGivesRetentionBackToWhatIsWholeAndAsTheRestoreHasLeftIt(Program program) throws Exception {
+        String source = "kept-" + program;
+        Map<String, String> own = Map.of("retention.ms", "86400000");
+        Map<String, String> off = Map.of("retention.ms", "-1", "retention.bytes", "-1");
+        Admin admin = adminOf(program);
+        cluster.createTopic(source, 1, 1, own);
+        Clients.writeNumbered(cluster.bootstrapServers(), source, 0, 1, Map.of());
+        String id = BackupCommands.backUp(cluster.bootstrapServers());
+        String options = id + " --topics " + source + " --as ";
+        for (String name : List.of("whole", "changed", "gone", "anew")) {
+            resultOf(restore(program, options + name));
+        }
+        killBeforeWrite(words(program, options + "half"), 1);
+        admin.incrementalAlterConfigs(Map.of(
+                        new ConfigResource(ConfigResource.Type.TOPIC, "changed"),
+                        List.of(new AlterConfigOp(new ConfigEntry("retention.ms", "5"), AlterConfigOp.OpType.SET))))
+                .all()
+                .get();
+        admin.deleteTopics(List.of("gone", "anew")).all().get();
+        admin.createTopics(List.of(new NewTopic("anew", 1, (short) 1).configs(off)))
+                .all()
+                .get();
+        awaitMetadata(program);
+        if (program == Program.HIGHWATER) {
+            assertThat(why("topic", "whole")).contains("whole is not finished", "restore --finish");
+            assertThat(why("topic", "anew")).doesNotContain("restore");
+            assertThat(why()).contains("half is not complete", "is not finished: retention");
+        }
+        List<String> finish = List.of("restore", id, "--finish", "--bootstrap-server", serversOf(program));
+
+        CommandRun first = BackupCommands.run(finish);
+
+        assertThat(first.exitCode()).isOne();
+        assertThat(first.out()).contains("\"changedTopics\":[\"changed\",\"whole\"]", "half is not complete", id);
+        awaitSettings(program, "whole", own);
+        awaitSettings(program, "changed", Map.of("retention.ms", "5"));
+        awaitSettings(program, "anew", off);
+
+        resultOf(restore(program, options + "half"));
+        awaitMetadata(program);
+        assertThat(resultOf(BackupCommands.run(finish)).getJsonArray("changedTopics"))
+                .containsExactly("half");
+        awaitSettings(program, "half", own);
+        if (program == Program.HIGHWATER) {
+            cluster.awaitSameMetadata();
+            assertThat(why("topic", "half")).doesNotContain("The restore of");
+        }
+    }
+
+    @Test
     void aClusterThatFailsEndsItAfterTheWait() {
         cluster.requests("PRODUCE").onTopic("failing").fail("NOT_ENOUGH_REPLICAS");
 
@@ -381,6 +498,27 @@ class DeletedTopicIT {
         assertThat(Clients.readValues(servers, "rest")).containsExactly("whole");
     }
 
+    /** Until the brokers show all earlier changes. */
+    private static void awaitMetadata(Program program) throws Exception {
+        if (program == Program.HIGHWATER) {
+            cluster.awaitSameMetadata();
+            return;
+        }
+        String name = "latest-" + Uuid.randomUuid();
+        kafka.admin()
+                .createTopics(List.of(new NewTopic(name, 1, (short) 1)))
+                .all()
+                .get();
+        awaitSettings(program, name, Map.of());
+    }
+
+    private static String why(String... subject) {
+        String url = "--url=http://127.0.0.1:" + cluster.broker(1).httpPort();
+        return CommandRun.of(
+                        Stream.concat(Stream.of("why", url), Stream.of(subject)).toArray(String[]::new))
+                .out();
+    }
+
     /** SIGKILL, for a process of its own. */
     private static void killBeforeWrite(List<String> words, int number) throws Exception {
         Path output = root.resolve("killed.log");
@@ -449,6 +587,7 @@ class DeletedTopicIT {
                             .next();
                     assertThat(config.entries().stream()
                                     .filter(entry -> entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG)
+                                    .filter(entry -> !entry.name().equals(TopicRestoreMark.SETTING))
                                     .collect(Collectors.toMap(ConfigEntry::name, ConfigEntry::value)))
                             .isEqualTo(wanted);
                 });

@@ -142,7 +142,7 @@ class ManualCommandsIT {
         onNode(1, "kafka-topics.sh " + CLUSTER + " --delete --topic orders");
         assertThat(onNode(1, next("Get a deleted topic back")))
                 .contains("orders is restored", "billing is moved", "--delete-config retention.ms");
-        onNode(1, next("Get a deleted topic back"));
+        assertThat(onNode(1, next("Get a deleted topic back"))).contains("settings back: 1");
 
         List.of(1, 2, 3).forEach(this::stop);
         onNode(1, next("Copy a stopped cluster"));

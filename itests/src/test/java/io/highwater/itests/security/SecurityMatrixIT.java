@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.highwater.broker.backup.store.TopicRestoreMark;
 import io.highwater.broker.cli.CommandRun;
 import io.highwater.broker.security.TestCertificate;
 import io.highwater.broker.security.TestCertificates;
@@ -19,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Predicate;
@@ -33,6 +35,7 @@ import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
@@ -126,6 +129,8 @@ class SecurityMatrixIT {
                 new ArrayList<>(List.of(allow("User:alice", ResourceType.GROUP, "tellers", AclOperation.READ)));
         Stream.of(AclOperation.CREATE, AclOperation.READ, AclOperation.WRITE, AclOperation.ALTER_CONFIGS)
                 .forEach(operation -> rights.add(allow("User:alice", ResourceType.TOPIC, "copy", operation)));
+        rights.add(allow("User:alice", ResourceType.TOPIC, "unwritable", AclOperation.CREATE));
+        rights.add(allow("User:alice", ResourceType.TOPIC, "unwritable", AclOperation.READ));
         cluster.admin().createAcls(rights).all().get();
         await().until(() -> cluster.admin()
                 .describeAcls(AclBindingFilter.ANY)
@@ -136,9 +141,34 @@ class SecurityMatrixIT {
         assertThat(restoreAs("bob", store).err()).contains("cannot describe copy", "authorization failed");
         assertThat(restoreAs("alice", store).out()).contains("tellers is moved");
         assertThat(restoreAs("alice", store).out()).contains("An earlier run", "tellers is moved");
+        assertThat(runAs("alice", store, "--topics=orders", "--as=unwritable", "--dry-run")
+                        .err())
+                .contains("lacks Write and AlterConfigs");
+        await().until(() -> isWritten("copy"));
+        CommandRun finish = runAs("alice", store, "--finish");
+        assertThat(finish.exitCode()).as("%s", finish).isZero();
+        assertThat(finish.out()).contains("settings back: 1");
     }
 
     private static CommandRun restoreAs(String user, Path store) throws IOException {
+        return runAs(user, store, "--topics=orders", "--as=copy", "--groups=tellers");
+    }
+
+    private static boolean isWritten(String topic) throws Exception {
+        return cluster
+                .admin()
+                .describeConfigs(List.of(new ConfigResource(ConfigResource.Type.TOPIC, topic)))
+                .all()
+                .get()
+                .values()
+                .stream()
+                .map(config -> TopicRestoreMark.in(Map.of(
+                        TopicRestoreMark.SETTING,
+                        config.get(TopicRestoreMark.SETTING).value())))
+                .anyMatch(mark -> mark != null && mark.isWritten());
+    }
+
+    private static CommandRun runAs(String user, Path store, String... options) throws IOException {
         Properties settings = new Properties();
         settings.putAll(
                 new Access("SASL_SSL", "SCRAM-SHA-512", user, accesses.get(0).certificate(), Result.ALLOWED)
@@ -148,13 +178,10 @@ class SecurityMatrixIT {
         try (OutputStream out = Files.newOutputStream(file)) {
             settings.store(out, null);
         }
-        return CommandRun.of(
-                "restore",
-                "--topics=orders",
-                "--as=copy",
-                "--groups=tellers",
-                "--command-config=" + file,
-                "--set=highwater.backup.store=file:" + store);
+        return CommandRun.of(Stream.concat(
+                        Stream.of("restore", "--command-config=" + file, "--set=highwater.backup.store=file:" + store),
+                        Stream.of(options))
+                .toArray(String[]::new));
     }
 
     private static void assertKcat(Predicate<Access> which) {

@@ -14,8 +14,8 @@ import org.apache.kafka.common.config.TopicConfig;
  */
 public record ProtectiveSettings(Map<String, String> values) {
     private static final String AUTHORIZER = "authorizer.class.name";
-    private static final String POLICY = "log.cleanup.policy";
-    private static final String RETENTION = "log.retention.ms";
+    static final String POLICY = "log.cleanup.policy";
+    static final String RETENTION = "log.retention.ms";
     private static final List<String> RETENTIONS = List.of(RETENTION, "log.retention.minutes", "log.retention.hours");
     private static final long DEFAULT_RETENTION_MS = TimeUnit.DAYS.toMillis(7);
 
@@ -37,6 +37,19 @@ public record ProtectiveSettings(Map<String, String> values) {
         }
         values.keySet().removeIf(name -> !isIn(config.fromFile().keySet(), name));
         return new ProtectiveSettings(values);
+    }
+
+    /** Those that have kept the records of a topic with these settings of its own. */
+    public ProtectiveSettings inheritedBy(Map<String, String> own) {
+        Map<String, String> inherited = new TreeMap<>(values);
+        inherited.remove(AUTHORIZER);
+        if (own.containsKey(TopicConfig.CLEANUP_POLICY_CONFIG)) {
+            inherited.remove(POLICY);
+        }
+        if (own.containsKey(TopicConfig.RETENTION_MS_CONFIG)) {
+            inherited.remove(RETENTION);
+        }
+        return new ProtectiveSettings(inherited);
     }
 
     /**

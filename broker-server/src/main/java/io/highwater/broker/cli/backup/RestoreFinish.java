@@ -4,8 +4,10 @@ import io.highwater.broker.backup.restore.RestorePlan;
 import io.highwater.broker.backup.restore.SuspendedSettings;
 import io.highwater.broker.backup.store.BackupCatalog.Topic;
 import io.highwater.broker.backup.store.ProtectiveSettings;
+import io.highwater.broker.backup.store.TopicRestoreMark;
 import io.highwater.broker.boot.Reason;
 import io.highwater.controlplane.format.RestoredCluster;
+import io.highwater.coordination.history.Phrases;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -14,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
@@ -22,17 +25,20 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.TopicListing;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives restored topics their own retention and tiering back. It leaves alone a setting that was changed since the
- * restore, and a topic that was created anew. It can be repeated until all is done, and then changes nothing.
+ * Gives restored topics their own retention and tiering back, after the restore of a cluster or of topics. It leaves
+ * alone a setting that was changed since the restore, and a topic that was created anew or is not complete. It can be
+ * repeated until all is done, and then changes nothing.
  */
 public final class RestoreFinish {
     private static final int TOPICS_AT_ONCE = 500;
@@ -40,11 +46,16 @@ public final class RestoreFinish {
     private static final ConfigResource ALL_BROKERS = new ConfigResource(ConfigResource.Type.BROKER, "");
 
     private final Admin admin;
+    private final BackupConsole console;
+    private final Map<String, TopicSettings> present = new TreeMap<>();
+    private final Set<String> denied = new TreeSet<>();
+    private final Set<String> refused = new TreeSet<>();
     private final Set<String> changed = new TreeSet<>();
     private final List<String> faults = new ArrayList<>();
 
-    private RestoreFinish(Admin admin) {
+    private RestoreFinish(Admin admin, BackupConsole console) {
         this.admin = admin;
+        this.console = console;
     }
 
     /** The faults are one sentence for each change that the cluster has refused. */
@@ -60,50 +71,105 @@ public final class RestoreFinish {
     /**
      * Changes the settings of the restored topics that the cluster still has.
      *
-     * @param id of the backup that the user expects the cluster to come from; null for any
+     * @param id of the backup that the user expects the cluster or the topics to come from; null for any
      */
     public static Result run(Admin admin, @Nullable String id, Fallback store, BackupConsole console)
             throws IOException, ExecutionException, InterruptedException {
-        Config defaults = Objects.requireNonNull(
-                admin.describeConfigs(List.of(ALL_BROKERS)).all().get().get(ALL_BROKERS));
+        Collection<TopicListing> listed = admin.listTopics().listings().get();
+        RestoreFinish finish = new RestoreFinish(admin, console);
+        MarkedTopics marked =
+                finish.finishTopics(listed.stream().map(TopicListing::name).toList(), id);
+        Set<String> ids =
+                listed.stream().map(listing -> listing.topicId().toString()).collect(Collectors.toSet());
+        Config defaults;
+        try {
+            defaults = Objects.requireNonNull(
+                    admin.describeConfigs(List.of(ALL_BROKERS)).all().get().get(ALL_BROKERS));
+        } catch (ExecutionException e) {
+            if (marked.isEmpty() || !(e.getCause() instanceof ClusterAuthorizationException)) {
+                throw e;
+            }
+            console.note("This login has rights only on topics, so a restore of the whole cluster stays as it is.");
+            return finish.result();
+        }
+        finish.finishCluster(defaults, ids, marked, id, store);
+        return finish.result();
+    }
+
+    private Result result() {
+        return new Result(List.copyOf(changed), faults);
+    }
+
+    /** Those that were restored into the running cluster. A topic loses its mark last, so that this can be repeated. */
+    private MarkedTopics finishTopics(List<String> names, @Nullable String id)
+            throws ExecutionException, InterruptedException {
+        for (List<String> some : batchesOf(names)) {
+            present.putAll(TopicSettings.read(admin, some, denied));
+        }
+        MarkedTopics marked = new MarkedTopics(present, id);
+        faults.addAll(marked.faults);
+        for (List<Topic> some : batchesOf(marked.ready)) {
+            giveBack(some);
+            change(
+                    "list of throttled replicas",
+                    some,
+                    topic -> refused.contains(topic.name()) ? List.of() : List.of(TopicRestoreMark.SETTING));
+        }
+        return marked;
+    }
+
+    private void finishCluster(
+            Config defaults, Set<String> ids, MarkedTopics marked, @Nullable String id, Fallback store)
+            throws IOException, ExecutionException, InterruptedException {
         ConfigEntry mark = defaults.get(RestoredCluster.UNFINISHED_SETTING);
         String origin = mark == null ? null : mark.value(); // Kafka hides the value
         if (origin != null && id != null && !origin.equals(id)) {
-            return new Result(List.of(), List.of("This cluster was restored from another backup, " + origin + "."));
+            if (marked.isEmpty()) {
+                faults.add("This cluster was restored from another backup, " + origin + ".");
+            }
+            return;
         }
-        Set<String> ids = admin.listTopics().listings().get().stream()
-                .map(listing -> listing.topicId().toString())
-                .collect(Collectors.toSet());
         if (mark == null) {
-            console.note("This cluster has no unfinished restore, so nothing is changed.");
-            return new Result(List.of(), signsOfWrongCluster(ids, id, store, console));
+            if (!denied.isEmpty()) {
+                console.note("Not checked, because this login lacks DescribeConfigs: " + Phrases.list(denied) + ".");
+            }
+            if (marked.isEmpty()) {
+                if (marked.names.isEmpty()) {
+                    console.note("This cluster has no unfinished restore, so nothing is changed.");
+                }
+                marked.hints().forEach(console::note);
+                faults.addAll(signsOfWrongCluster(ids, id, store, console));
+            }
+            return;
         }
         SuspendedSettings suspended = suspendedOf(defaults, origin == null ? id : origin, store);
         List<Topic> all = suspended.asInCatalog();
-        List<Topic> topics =
-                all.stream().filter(topic -> ids.contains(topic.id())).toList();
+        List<Topic> topics = all.stream()
+                .filter(topic -> ids.contains(topic.id()) && !marked.names.contains(topic.name()))
+                .toList();
         List<String> missing = missingRetention(admin, defaults, suspended.fileSettings(), topics);
         if (!missing.isEmpty()) {
-            return new Result(List.of(), missing);
+            faults.addAll(missing);
+            return;
         }
-        RestoreFinish finish = new RestoreFinish(admin);
-        finish.findHidden(all.stream()
+        int faultsOfTopics = faults.size();
+        findHidden(all.stream()
                 .filter(topic -> !topic.isInternal() && !ids.contains(topic.id()))
                 .map(Topic::name)
                 .toList());
+        topics.stream()
+                .filter(topic -> !present.containsKey(topic.name()))
+                .forEach(topic -> faults.add(
+                        topic.name() + " does not show its settings. This login needs DescribeConfigs on it."));
         int done = 0;
         for (List<Topic> some : batchesOf(topics)) {
-            Map<ConfigResource, Config> present = admin.describeConfigs(
-                            some.stream().map(RestoreFinish::resourceOf).toList())
-                    .all()
-                    .get();
-            // Apart, because a cluster without a tiered store refuses the second.
-            finish.change("retention", some, topic -> retentionOf(topic, present));
-            finish.change("tiering", some, topic -> tieringOf(topic, present));
+            giveBack(some.stream()
+                    .filter(topic -> present.containsKey(topic.name()))
+                    .toList());
             done += some.size();
             console.progress(done + " of " + topics.size() + " topics are done");
         }
-        if (finish.faults.isEmpty() && origin != null) {
+        if (faults.size() == faultsOfTopics && origin != null) {
             List<AlterConfigOp> unmark = defaults.entries().stream()
                     .map(ConfigEntry::name)
                     .filter(name -> name.equals(mark.name()) || name.startsWith(RestoredCluster.SUSPENDED_PREFIX))
@@ -111,7 +177,12 @@ public final class RestoreFinish {
                     .toList();
             admin.incrementalAlterConfigs(Map.of(ALL_BROKERS, unmark)).all().get();
         }
-        return new Result(List.copyOf(finish.changed), finish.faults);
+    }
+
+    /** Apart, because a cluster without a tiered store refuses the second. */
+    private void giveBack(List<Topic> topics) throws InterruptedException {
+        change("retention", topics, this::retentionOf);
+        change("tiering", topics, this::tieringOf);
     }
 
     private static SuspendedSettings suspendedOf(Config defaults, @Nullable String id, Fallback store)
@@ -209,16 +280,16 @@ public final class RestoreFinish {
                 .collect(Collectors.toSet());
     }
 
-    private static List<String> retentionOf(Topic topic, Map<ConfigResource, Config> present) {
+    private List<String> retentionOf(Topic topic) {
         return RestorePlan.suspendedRetention(topic).stream()
-                .filter(name -> RestorePlan.UNLIMITED.equals(ownValue(topic, name, present))
+                .filter(name -> RestorePlan.UNLIMITED.equals(ownValue(topic, name))
                         && !RestorePlan.UNLIMITED.equals(topic.settings().get(name)))
                 .toList();
     }
 
-    private static List<String> tieringOf(Topic topic, Map<ConfigResource, Config> present) {
+    private List<String> tieringOf(Topic topic) {
         String name = TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG;
-        return Boolean.parseBoolean(topic.settings().get(name)) && ownValue(topic, name, present) == null
+        return Boolean.parseBoolean(topic.settings().get(name)) && ownValue(topic, name) == null
                 ? List.of(name)
                 : List.of();
     }
@@ -230,7 +301,7 @@ public final class RestoreFinish {
         for (Topic topic : topics) {
             for (String name : names.apply(topic)) {
                 String own = topic.settings().get(name);
-                changes.computeIfAbsent(resourceOf(topic), unused -> new ArrayList<>())
+                changes.computeIfAbsent(TopicSettings.resourceOf(topic.name()), unused -> new ArrayList<>())
                         .add(new AlterConfigOp(
                                 new ConfigEntry(name, own),
                                 own == null ? AlterConfigOp.OpType.DELETE : AlterConfigOp.OpType.SET));
@@ -241,16 +312,15 @@ public final class RestoreFinish {
                 each.getValue().get();
                 changed.add(each.getKey().name());
             } catch (ExecutionException e) {
+                refused.add(each.getKey().name());
                 faults.add(each.getKey().name() + " has not got its " + what + " back: "
                         + Reason.of(Errors.maybeUnwrapException(e)));
             }
         }
     }
 
-    private static @Nullable String ownValue(Topic topic, String name, Map<ConfigResource, Config> present) {
-        ConfigEntry entry =
-                Objects.requireNonNull(present.get(resourceOf(topic))).get(name);
-        return entry != null && entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG ? entry.value() : null;
+    private @Nullable String ownValue(Topic topic, String name) {
+        return Objects.requireNonNull(present.get(topic.name())).own().get(name);
     }
 
     private static <T> List<List<T>> batchesOf(List<T> topics) {
@@ -259,9 +329,5 @@ public final class RestoreFinish {
             batches.add(topics.subList(from, Math.min(topics.size(), from + TOPICS_AT_ONCE)));
         }
         return batches;
-    }
-
-    private static ConfigResource resourceOf(Topic topic) {
-        return new ConfigResource(ConfigResource.Type.TOPIC, topic.name());
     }
 }

@@ -3,12 +3,14 @@ package io.highwater.broker.cli.client;
 import io.highwater.controlplane.SteadyTime;
 import io.highwater.coordination.history.Phrases;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.ApiVersions;
 import org.apache.kafka.clients.BootstrapConfiguration;
 import org.apache.kafka.clients.ClientRequest;
+import org.apache.kafka.clients.ClientResponse;
 import org.apache.kafka.clients.ManualMetadataUpdater;
 import org.apache.kafka.clients.MetadataRecoveryStrategy;
 import org.apache.kafka.clients.NetworkClient;
@@ -30,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 /** Sends requests to chosen brokers, which a consumer cannot do, and waits for each response. */
 public final class BrokerConnections implements AutoCloseable {
     private static final int ATTEMPTS = 3;
+    private static final int POLL_MS = 200;
 
     private final Metrics metrics = new Metrics();
     private final WatchedSelector selector;
@@ -38,6 +41,13 @@ public final class BrokerConnections implements AutoCloseable {
 
     /** These are not asked again, because each partition would wait for the timeout. */
     private final Map<Node, IOException> silent = new HashMap<>();
+
+    /** May take long. */
+    @FunctionalInterface
+    public interface Question {
+        /** Returns the answer. */
+        boolean ask() throws InterruptedException;
+    }
 
     /** Connects to nobody yet. */
     BrokerConnections(AdminClientConfig config, String clientId, int timeoutMs) {
@@ -94,15 +104,63 @@ public final class BrokerConnections implements AutoCloseable {
 
     /** Waits at most {@code request.timeout.ms} for the connection, and as long for the response. */
     public ApiMessage sendOnce(Node broker, AbstractRequest.Builder<?> request) throws IOException {
-        Utils.sleep(client.throttleDelayMs(broker, SteadyTime.INSTANCE.milliseconds()));
-        if (!NetworkClientUtils.awaitReady(client, broker, SteadyTime.INSTANCE, timeoutMs)) {
-            throw new IOException("no connection within " + timeoutMs + " ms");
-        }
+        connect(broker);
         ClientRequest sent =
                 client.newClientRequest(broker.idString(), request, SteadyTime.INSTANCE.milliseconds(), true);
         return NetworkClientUtils.sendAndReceive(client, sent, SteadyTime.INSTANCE)
                 .responseBody()
                 .data();
+    }
+
+    /**
+     * Sends a request that must not arrive after the caller has given it up. It waits for up to {@code maxWait}, if that
+     * is longer than {@code request.timeout.ms}. If it gives up or the process is killed, the connection is reset,
+     * because after an ordinary close the kernel would go on sending for minutes.
+     *
+     * @param isPointless is asked after each {@code request.timeout.ms} without a response
+     */
+    public ApiMessage sendWrite(Node broker, AbstractRequest.Builder<?> request, Duration maxWait, Question isPointless)
+            throws IOException, InterruptedException {
+        connect(broker);
+        String id = broker.idString();
+        long nowMs = SteadyTime.INSTANCE.milliseconds();
+        int limitMs = (int) Math.min(Integer.MAX_VALUE, Math.max(timeoutMs, maxWait.toMillis()));
+        selector.resetAtClose(id, true);
+        client.send(client.newClientRequest(id, request, nowMs, true, limitMs, null), nowMs);
+        for (long askAtMs = nowMs + timeoutMs; ; nowMs = SteadyTime.INSTANCE.milliseconds()) {
+            List<ClientResponse> responses = client.poll(POLL_MS, nowMs);
+            if (!responses.isEmpty()) {
+                selector.resetAtClose(id, false);
+                return bodyOf(responses.get(0));
+            }
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
+            }
+            if (nowMs >= askAtMs) {
+                if (isPointless.ask()) {
+                    client.close(id);
+                    throw new IOException("broker " + id + " does not answer");
+                }
+                askAtMs = SteadyTime.INSTANCE.milliseconds() + timeoutMs;
+            }
+        }
+    }
+
+    private static ApiMessage bodyOf(ClientResponse response) throws IOException {
+        if (response.versionMismatch() != null) {
+            throw response.versionMismatch();
+        }
+        if (response.wasDisconnected()) {
+            throw new IOException("the connection to broker " + response.destination() + " ended without an answer");
+        }
+        return response.responseBody().data();
+    }
+
+    private void connect(Node broker) throws IOException {
+        Utils.sleep(client.throttleDelayMs(broker, SteadyTime.INSTANCE.milliseconds()));
+        if (!NetworkClientUtils.awaitReady(client, broker, SteadyTime.INSTANCE, timeoutMs)) {
+            throw new IOException("no connection within " + timeoutMs + " ms");
+        }
     }
 
     /**

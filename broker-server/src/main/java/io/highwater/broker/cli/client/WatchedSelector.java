@@ -4,6 +4,8 @@ import io.highwater.broker.boot.Reason;
 import io.highwater.controlplane.SteadyTime;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.StandardSocketOptions;
+import java.nio.channels.SocketChannel;
 import java.util.Objects;
 import org.apache.kafka.clients.ClientUtils;
 import org.apache.kafka.clients.admin.AdminClientConfig;
@@ -11,6 +13,7 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.network.ChannelBuilder;
 import org.apache.kafka.common.network.ChannelState;
+import org.apache.kafka.common.network.KafkaChannel;
 import org.apache.kafka.common.network.Selector;
 import org.apache.kafka.common.utils.internals.LogContext;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +54,14 @@ final class WatchedSelector extends Selector {
     public void poll(long timeoutMs) throws IOException {
         super.poll(timeoutMs);
         disconnected().values().forEach(state -> lastFailure = describe(state));
+    }
+
+    /** Whether a close of this connection, also by the end of the process, drops what is not sent yet. */
+    void resetAtClose(String id, boolean resets) throws IOException {
+        KafkaChannel open = channel(id);
+        if (open != null && open.selectionKey().channel() instanceof SocketChannel socket) {
+            socket.setOption(StandardSocketOptions.SO_LINGER, resets ? 0 : -1);
+        }
     }
 
     /** Null if the newest connection has not failed. */

@@ -12,6 +12,7 @@ import java.util.Map;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.MutableRecordBatch;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
@@ -30,6 +31,8 @@ final class CommittedRecords {
 
     /** By the number of each transaction, in the order in which they begin. */
     private final BitSet committed = new BitSet();
+
+    private int largestRecordBytes;
 
     interface PieceReader {
         /** The checked bytes, valid until the next call. */
@@ -51,15 +54,27 @@ final class CommittedRecords {
         this.untilMs = untilMs;
     }
 
-    /** Finds the committed transactions. Fails if a piece is corrupt, and not known to be lost. */
+    /** Finds the committed transactions and the largest record. Fails if a piece is corrupt, and not known to be lost. */
     void check(PieceReader store) throws IOException, InterruptedException {
-        walk(store, (batch, transaction) -> {
-            if (batch.isControlBatch() && transaction != NO_TRANSACTION && batch.maxTimestamp() <= untilMs) {
-                for (Record marker : batch) {
-                    committed.set(transaction, ControlRecordType.parse(marker.key()) == ControlRecordType.COMMIT);
+        try (BufferSupplier buffers = BufferSupplier.create()) {
+            walk(store, (batch, transaction) -> {
+                if (!batch.isControlBatch()) {
+                    try (CloseableIterator<Record> records = onHeap(batch).skipKeyValueIterator(buffers)) {
+                        records.forEachRemaining(
+                                record -> largestRecordBytes = Math.max(largestRecordBytes, record.sizeInBytes()));
+                    }
+                } else if (transaction != NO_TRANSACTION && batch.maxTimestamp() <= untilMs) {
+                    for (Record marker : batch) {
+                        committed.set(transaction, ControlRecordType.parse(marker.key()) == ControlRecordType.COMMIT);
+                    }
                 }
-            }
-        });
+            });
+        }
+    }
+
+    /** Before compression, also of those that are left out. After {@link #check}. */
+    int largestRecordBytes() {
+        return largestRecordBytes;
     }
 
     /** After {@link #check}. */
@@ -114,9 +129,9 @@ final class CommittedRecords {
     }
 
     /** Kafka's builder copies a value from a direct buffer byte by byte. */
-    private static RecordBatch onHeap(RecordBatch batch) {
+    private static MutableRecordBatch onHeap(RecordBatch batch) {
         ByteBuffer copy = ByteBuffer.allocate(batch.sizeInBytes());
         batch.writeTo(copy);
-        return MemoryRecords.readableRecords(copy.flip()).firstBatch();
+        return MemoryRecords.readableRecords(copy.flip()).batchIterator().next();
     }
 }

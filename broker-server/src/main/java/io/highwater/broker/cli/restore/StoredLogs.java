@@ -91,6 +91,14 @@ final class StoredLogs {
                 .sum();
     }
 
+    /** After {@link #check}. */
+    int largestRecordBytes(String topic) {
+        return logsOf(topic).stream()
+                .mapToInt(CommittedRecords::largestRecordBytes)
+                .max()
+                .orElse(0);
+    }
+
     List<LostRange> lost() {
         return lost;
     }

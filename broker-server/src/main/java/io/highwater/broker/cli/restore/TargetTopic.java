@@ -1,5 +1,7 @@
 package io.highwater.broker.cli.restore;
 
+import io.highwater.broker.cli.client.BrokerConnections;
+import io.highwater.coordination.history.Phrases;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -7,21 +9,30 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.AlterConfigsOptions;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.CreatePartitionsOptions;
 import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InvalidPartitionsException;
 import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.requests.MetadataRequest;
+import org.apache.kafka.common.requests.MetadataResponse;
+import org.apache.kafka.common.utils.internals.SecurityUtils;
 
 /** A topic of the running cluster, which need not exist yet. Any thread. */
 record TargetTopic(String name, Admin admin, ClusterRetries retries) {
@@ -79,18 +90,44 @@ record TargetTopic(String name, Admin admin, ClusterRetries retries) {
         NewTopic topic = new NewTopic(name, partitions, (short) replicas).configs(settings);
         CreateTopicsOptions options = new CreateTopicsOptions().validateOnly(validatesOnly);
         changeUnlessDone(
-                "create " + name,
+                "create " + name + (settings.isEmpty() ? "" : " with " + settings),
                 TopicExistsException.class,
                 () -> admin.createTopics(List.of(topic), options).all().get());
     }
 
-    void growTo(int partitions) throws IOException, InterruptedException {
+    void growTo(int partitions, boolean validatesOnly) throws IOException, InterruptedException {
+        CreatePartitionsOptions options = new CreatePartitionsOptions().validateOnly(validatesOnly);
         changeUnlessDone(
                 "add partitions to " + name,
                 InvalidPartitionsException.class,
-                () -> admin.createPartitions(Map.of(name, NewPartitions.increaseTo(partitions)))
+                () -> admin.createPartitions(Map.of(name, NewPartitions.increaseTo(partitions)), options)
                         .all()
                         .get());
+    }
+
+    /** Fails if a broker says that the login lacks one of these rights. The topic need not exist. */
+    void checkRights(List<AclOperation> needed, BrokerConnections brokers) throws IOException, InterruptedException {
+        MetadataRequestData request = new MetadataRequestData()
+                .setTopics(List.of(new MetadataRequestData.MetadataRequestTopic().setName(name)))
+                .setAllowAutoTopicCreation(false)
+                .setIncludeTopicAuthorizedOperations(true);
+        int rights = retries.call("describe " + name, () -> {
+            List<Node> all = List.copyOf(admin.describeCluster().nodes().get());
+            if (all.isEmpty()) {
+                throw new IOException("the cluster has no broker");
+            }
+            Node any = all.get(ThreadLocalRandom.current().nextInt(all.size()));
+            var response = (MetadataResponseData) brokers.sendOnce(any, new MetadataRequest.Builder(request));
+            return response.topics().iterator().next().topicAuthorizedOperations();
+        });
+        List<String> missing = needed.stream()
+                .filter(right -> (rights & (1 << right.code())) == 0)
+                .map(SecurityUtils::operationName)
+                .toList();
+        if (rights != MetadataResponse.AUTHORIZED_OPERATIONS_OMITTED && !missing.isEmpty()) {
+            throw new IOException(
+                    "cannot restore into " + name + ": this login lacks " + Phrases.list(missing) + " on it");
+        }
     }
 
     /** Sets these values, and deletes the settings in {@code replaced} that get none. */
@@ -105,7 +142,7 @@ record TargetTopic(String name, Admin admin, ClusterRetries retries) {
         ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, name);
         AlterConfigsOptions options = new AlterConfigsOptions().validateOnly(validatesOnly);
         retries.call(
-                "change the settings of " + name,
+                "change the settings of " + name + " to " + values,
                 () -> admin.incrementalAlterConfigs(Map.of(topic, changes), options)
                         .all()
                         .get());

@@ -2,36 +2,76 @@ package io.highwater.broker.cli.restore;
 
 import io.highwater.broker.backup.restore.RestorePlan;
 import io.highwater.broker.backup.store.BackupCatalog;
+import io.highwater.broker.backup.store.TopicRestoreMark;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.record.TimestampType;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides how one topic is restored.
  *
  * @param name in the running cluster
- * @param exists whether the cluster has a topic of that name
+ * @param presentPartitions 0 if the cluster has no topic of that name
+ * @param mark null if the cluster's policy refuses it
+ * @param largestRecordBytes before compression; 0 until the backup is read
  */
-record TopicPlan(BackupCatalog.Topic source, String name, int replicas, boolean exists) {
-    /**
-     * With these, a leader takes each record as it is, and deletes none. The topic's own settings may be stricter than
-     * those under which its old records were written.
-     */
-    static final Map<String, String> WHILE_WRITING = Map.of(
-            TopicConfig.CLEANUP_POLICY_CONFIG, TopicConfig.CLEANUP_POLICY_DELETE,
-            TopicConfig.RETENTION_MS_CONFIG, RestorePlan.UNLIMITED,
-            TopicConfig.RETENTION_BYTES_CONFIG, RestorePlan.UNLIMITED,
-            TopicConfig.MAX_MESSAGE_BYTES_CONFIG, Integer.toString(100 << 20),
-            TopicConfig.MESSAGE_TIMESTAMP_TYPE_CONFIG, TimestampType.CREATE_TIME.name,
-            TopicConfig.MESSAGE_TIMESTAMP_BEFORE_MAX_MS_CONFIG, Long.toString(Long.MAX_VALUE),
-            TopicConfig.MESSAGE_TIMESTAMP_AFTER_MAX_MS_CONFIG, Long.toString(Long.MAX_VALUE));
-
+record TopicPlan(
+        BackupCatalog.Topic source,
+        String name,
+        int replicas,
+        int presentPartitions,
+        @Nullable TopicRestoreMark mark,
+        int largestRecordBytes) {
+    private static final int MIN_BATCH_BYTES = 1 << 10;
     private static final int MAX_BATCH_BYTES = 512 << 10;
+
+    /** For the header of a batch and the frame of its codec. */
+    private static final int OVERHEAD_BYTES = 256;
+
+    /** No codec makes records larger than by one part in so many. */
+    private static final int GROWTH_DIVISOR = 32;
+
+    static TopicPlan of(
+            ChosenBackup backup, BackupCatalog.Topic source, String name, int replicas, int presentPartitions) {
+        Map<String, String> suspended = new TreeMap<>();
+        for (String setting : List.of(TopicConfig.RETENTION_MS_CONFIG, TopicConfig.RETENTION_BYTES_CONFIG)) {
+            String own = RestorePlan.suspendedRetention(source).contains(setting)
+                    ? source.settings().get(setting)
+                    : RestorePlan.UNLIMITED;
+            if (own != null) {
+                suspended.put(setting, own.strip());
+            }
+        }
+        if (Boolean.parseBoolean(source.settings().get(TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG))) {
+            suspended.put(TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG, "true");
+        }
+        TopicRestoreMark mark = new TopicRestoreMark(
+                backup.manifest().parsedId(),
+                false,
+                suspended,
+                backup.catalog().fileSettings().inheritedBy(source.settings()));
+        return new TopicPlan(source, name, replicas, presentPartitions, mark, 0);
+    }
+
+    TopicPlan withoutMark() {
+        return new TopicPlan(source, name, replicas, presentPartitions, null, largestRecordBytes);
+    }
+
+    TopicPlan withLargestRecord(int bytes) {
+        return new TopicPlan(source, name, replicas, presentPartitions, mark, bytes);
+    }
+
+    boolean exists() {
+        return presentPartitions > 0;
+    }
 
     int partitions() {
         return source.partitions().size();
@@ -47,18 +87,61 @@ record TopicPlan(BackupCatalog.Topic source, String name, int replicas, boolean 
         return Math.max(1, topic.partitions().get(0).replicas().size());
     }
 
-    /** Before compression. A single record may be larger. */
+    /** Before compression, and so that it fits the topic's own limit. A single record may be larger. */
     int batchBytes() {
-        String own = source.settings().get(TopicConfig.MAX_MESSAGE_BYTES_CONFIG);
-        return own == null
-                ? MAX_BATCH_BYTES
-                : Math.max(1 << 10, Math.min(MAX_BATCH_BYTES, Integer.parseInt(own.strip())));
+        int own = ownLimit();
+        int fitting = own - own / GROWTH_DIVISOR - OVERHEAD_BYTES;
+        return own == 0 ? MAX_BATCH_BYTES : Math.max(MIN_BATCH_BYTES, Math.min(MAX_BATCH_BYTES, fitting));
+    }
+
+    /**
+     * With these, a leader takes each record as it is, and deletes none. The topic's own settings, or its brokers', may
+     * be stricter than those under which its old records were written.
+     */
+    Map<String, String> neededForWrites() {
+        long content = Math.max(batchBytes(), largestRecordBytes);
+        long limit = Math.max(ownLimit(), content + content / GROWTH_DIVISOR + OVERHEAD_BYTES);
+        return Map.of(
+                TopicConfig.CLEANUP_POLICY_CONFIG, TopicConfig.CLEANUP_POLICY_DELETE,
+                TopicConfig.RETENTION_MS_CONFIG, RestorePlan.UNLIMITED,
+                TopicConfig.RETENTION_BYTES_CONFIG, RestorePlan.UNLIMITED,
+                TopicConfig.MAX_MESSAGE_BYTES_CONFIG, Long.toString(Math.min(Integer.MAX_VALUE, limit)),
+                TopicConfig.MESSAGE_TIMESTAMP_TYPE_CONFIG, TimestampType.CREATE_TIME.name,
+                TopicConfig.MESSAGE_TIMESTAMP_BEFORE_MAX_MS_CONFIG, Long.toString(Long.MAX_VALUE),
+                TopicConfig.MESSAGE_TIMESTAMP_AFTER_MAX_MS_CONFIG, Long.toString(Long.MAX_VALUE));
     }
 
     Map<String, String> settingsWhileWriting() {
-        Map<String, String> settings = settingsAfterwards();
-        settings.putAll(WHILE_WRITING);
+        Map<String, String> settings = markedSettings(false);
+        settings.putAll(neededForWrites());
         return settings;
+    }
+
+    /** The settings that go when the records are written, unless {@link #markedSettings} has them. */
+    Set<String> temporaryNames() {
+        Set<String> names = new TreeSet<>(neededForWrites().keySet());
+        if (mark != null) {
+            names.add(TopicRestoreMark.SETTING);
+        }
+        return names;
+    }
+
+    /** {@link #settingsAfterwards}, with the mark unless nothing is left to do. */
+    Map<String, String> markedSettings(boolean isWritten) {
+        Map<String, String> settings = settingsAfterwards();
+        if (mark != null && !(isWritten && suspendedSettings().isEmpty())) {
+            settings.put(
+                    TopicRestoreMark.SETTING,
+                    new TopicRestoreMark(mark.backup(), isWritten, mark.suspended(), mark.fileSettings()).asSetting());
+        }
+        return settings;
+    }
+
+    /** 0 if it has none. */
+    private int ownLimit() {
+        return Integer.parseInt(source.settings()
+                .getOrDefault(TopicConfig.MAX_MESSAGE_BYTES_CONFIG, "0")
+                .strip());
     }
 
     /** Those that the user switches on when the records may expire. */

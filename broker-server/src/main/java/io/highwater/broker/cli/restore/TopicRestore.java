@@ -17,17 +17,23 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiPredicate;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.PolicyViolationException;
 
 /**
  * Restores topics into a running cluster. It checks the cluster and the backup, says what it will do, writes one topic
- * after the other, and moves the groups. It keeps no state, because each partition shows how far it has got.
+ * after the other, and moves the groups. Each partition shows how far it has got, and the topic's mark what is left to do.
  */
 public final class TopicRestore implements AutoCloseable {
+    private static final List<AclOperation> NEEDED_RIGHTS =
+            List.of(AclOperation.READ, AclOperation.WRITE, AclOperation.ALTER_CONFIGS);
+
     private final BackupStore store;
     private final TopicRestoreRequest request;
     private final BackupConsole console;
@@ -67,14 +73,21 @@ public final class TopicRestore implements AutoCloseable {
     private int restoreFrom(ChosenBackup backup, boolean isDryRun) throws IOException, InterruptedException {
         List<TopicPlan> plans = new ArrayList<>();
         for (String name : request.topics()) {
-            plans.add(plan(backup.topic(name)));
+            plans.add(plan(backup, backup.topic(name)));
         }
         groups.checkAllAreStopped();
         StoredLogs logs = new StoredLogs(store, backup, request, groups.logsIn(backup), findCorruption(backup));
         readGroups(backup, plans, logs);
         long presentCount = 0;
-        for (TopicPlan plan : plans) {
-            logs.check(plan.source().name(), workers);
+        for (int i = 0; i < plans.size(); i++) {
+            TopicPlan early = plans.get(i);
+            logs.check(early.source().name(), workers);
+            TopicPlan plan = early.withLargestRecord(
+                    logs.largestRecordBytes(early.source().name()));
+            if (!plan.neededForWrites().equals(early.neededForWrites())) {
+                validate(plan);
+            }
+            plans.set(i, plan);
             presentCount += plan.exists() ? checkRecords(plan, logs::isProducerOf) : 0;
         }
         TopicRestoreReport report = new TopicRestoreReport(console, backup, request, plans, logs);
@@ -92,6 +105,11 @@ public final class TopicRestore implements AutoCloseable {
             }
         }
         Map<String, String> faults = groups.commit();
+        if (!request.groups().isEmpty()) {
+            for (TopicPlan plan : plans) {
+                target(plan.name()).configure(plan.markedSettings(true), plan.temporaryNames(), false);
+            }
+        }
         report.done(counts, faults);
         return faults.isEmpty() ? 0 : 1;
     }
@@ -110,20 +128,46 @@ public final class TopicRestore implements AutoCloseable {
     }
 
     /** Refuses what it can before the backup is read, which may take hours. */
-    private TopicPlan plan(BackupCatalog.Topic source) throws IOException, InterruptedException {
+    private TopicPlan plan(ChosenBackup backup, BackupCatalog.Topic source) throws IOException, InterruptedException {
         TargetTopic target = target(request.targetOf(source.name()));
         Optional<TopicDescription> present = target.find();
         int replicas = present.isPresent()
                 ? present.get().partitions().get(0).replicas().size()
                 : target.possibleReplicas(source.partitions().size(), TopicPlan.replicasOf(source));
-        TopicPlan plan = new TopicPlan(source, target.name(), replicas, present.isPresent());
+        int partitions = present.map(topic -> topic.partitions().size()).orElse(0);
+        TopicPlan plan = TopicPlan.of(backup, source, target.name(), replicas, partitions);
+        workers.forEach(
+                List.of(target),
+                size -> "looking at " + target.name(),
+                (topic, worker) -> topic.checkRights(NEEDED_RIGHTS, worker.brokers()));
         if (plan.exists()) {
             checkRecords(plan, (partition, producerId) -> RestoreProducer.isRestore(producerId));
-            target.configure(plan.settingsAfterwards(), TopicPlan.WHILE_WRITING.keySet(), true);
-        } else {
-            target.create(plan.partitions(), replicas, plan.settingsAfterwards(), true);
+            if (partitions < plan.partitions()) {
+                target.growTo(plan.partitions(), true);
+            }
         }
-        return plan;
+        try {
+            validate(plan);
+            return plan;
+        } catch (IOException e) {
+            if (!(e.getCause() instanceof PolicyViolationException)) {
+                throw e;
+            }
+            validate(plan.withoutMark()); // only a reminder, which is not worth a refusal
+            return plan.withoutMark();
+        }
+    }
+
+    /** Asks the cluster about each set of settings that the topic will get. */
+    private void validate(TopicPlan plan) throws IOException, InterruptedException {
+        TargetTopic target = target(plan.name());
+        for (Map<String, String> settings : List.of(plan.settingsWhileWriting(), plan.markedSettings(true))) {
+            if (plan.exists()) {
+                target.configure(settings, plan.temporaryNames(), true);
+            } else {
+                target.create(plan.partitions(), plan.replicas(), settings, true);
+            }
+        }
     }
 
     private BackupCheck.Result findCorruption(ChosenBackup backup) throws IOException {
@@ -165,11 +209,8 @@ public final class TopicRestore implements AutoCloseable {
         workers.forEach(
                 plan.sourcePartitions().subList(0, partitions),
                 size -> "looking at the partitions of " + plan.name(),
-                (source, worker) -> {
-                    TargetPartition partition =
-                            new TargetPartition(target, topic, source.partition(), worker.brokers());
-                    count.addAndGet(partition.restoredCount(id -> isOwnProducer.test(source, id)));
-                });
+                (source, worker) -> count.addAndGet(
+                        partition(plan, topic, source, worker).restoredCount(id -> isOwnProducer.test(source, id))));
         return count.get();
     }
 
@@ -182,17 +223,16 @@ public final class TopicRestore implements AutoCloseable {
         checkRecords(plan, logs::isProducerOf); // a client may have created it since the plan
         target.configure(plan.settingsWhileWriting(), Set.of(), false);
         if (target.await(1).partitions().size() < plan.partitions()) {
-            target.growTo(plan.partitions());
+            target.growTo(plan.partitions(), false);
         }
         TopicDescription topic = target.await(plan.partitions());
         String all = Phrases.size(logs.sizeBytes(plan.source().name()));
-        AtomicLong count = new AtomicLong();
+        Map<TopicPartition, Long> counts = new ConcurrentHashMap<>();
         workers.forEach(
                 plan.sourcePartitions(),
                 size -> plan.name() + ": " + size + " of " + all + " restored",
                 (source, worker) -> {
-                    TargetPartition partition =
-                            new TargetPartition(target, topic, source.partition(), worker.brokers());
+                    TargetPartition partition = partition(plan, topic, source, worker);
                     PartitionCopy copy = new PartitionCopy(partition, logs.producerIdOf(source), plan.batchBytes());
                     GroupMoves.Translation offsets =
                             groups.translation(source, new TopicPartition(plan.name(), source.partition()));
@@ -202,10 +242,24 @@ public final class TopicRestore implements AutoCloseable {
                     });
                     copy.flush();
                     offsets.onEnd(copy.nextOffset());
-                    count.addAndGet(copy.nextOffset());
+                    counts.put(source, copy.nextOffset());
                 });
-        target.configure(plan.settingsAfterwards(), TopicPlan.WHILE_WRITING.keySet(), false);
-        return count.get();
+        workers.forEach(
+                counts.entrySet(),
+                size -> "looking at the partitions of " + plan.name(),
+                (count, worker) -> partition(plan, topic, count.getKey(), worker)
+                        .checkNoneIsRepeated(count.getValue(), logs.producerIdOf(count.getKey())));
+        target.configure(plan.markedSettings(request.groups().isEmpty()), plan.temporaryNames(), false);
+        return counts.values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    private TargetPartition partition(
+            TopicPlan plan, TopicDescription topic, TopicPartition source, RestoreWorkers.Worker worker) {
+        int index = source.partition();
+        return new TargetPartition(
+                new TopicPartition(plan.name(), index),
+                new RemoteLeader(target(plan.name()), topic, index, plan.neededForWrites(), worker.brokers()),
+                retries::call);
     }
 
     private TargetTopic target(String name) {

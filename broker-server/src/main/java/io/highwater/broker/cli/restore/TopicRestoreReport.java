@@ -2,6 +2,7 @@ package io.highwater.broker.cli.restore;
 
 import io.highwater.broker.backup.store.LostRange;
 import io.highwater.broker.backup.store.Manifest;
+import io.highwater.broker.backup.store.TopicRestoreMark;
 import io.highwater.broker.cli.backup.BackupConsole;
 import io.highwater.coordination.history.Phrases;
 import java.util.ArrayList;
@@ -81,6 +82,10 @@ record TopicRestoreReport(
         if (!commands.isEmpty()) {
             lines.add(
                     "Retention and tiering are off. This switches them on, and records older than the retention are then deleted:");
+            if (plans.stream().allMatch(plan -> plan.mark() != null)) {
+                lines.add("  highwater restore --finish --bootstrap-server HOST:PORT");
+                lines.add("That finishes all restores in this cluster. For one topic, Kafka's tool does the same:");
+            }
             commands.forEach(command -> lines.add("  " + command));
         }
         console.result(
@@ -95,6 +100,10 @@ record TopicRestoreReport(
                 notes.add(
                         plan.name()
                                 + " exists and has no other records. It keeps its replicas, and gets these partitions and settings.");
+            }
+            if (plan.mark() == null) {
+                notes.add("The cluster's policy refuses " + TopicRestoreMark.SETTING + " for " + plan.name()
+                        + ", where a restore leaves its mark. So neither why nor --finish will know of this restore.");
             }
             if (plan.replicas() < TopicPlan.replicasOf(plan.source())) {
                 notes.add(plan.name() + " has fewer replicas than the " + TopicPlan.replicasOf(plan.source())
@@ -140,6 +149,9 @@ record TopicRestoreReport(
             } else {
                 added.add(name + "=" + own.strip());
             }
+        }
+        if (plan.mark() != null && !plan.suspendedSettings().isEmpty()) {
+            deleted.add(TopicRestoreMark.SETTING);
         }
         String changes = (added.isEmpty() ? "" : " --add-config " + BackupConsole.withCommas(added))
                 + (deleted.isEmpty() ? "" : " --delete-config " + BackupConsole.withCommas(deleted));

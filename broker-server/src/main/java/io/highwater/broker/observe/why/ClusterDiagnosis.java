@@ -28,6 +28,7 @@ final class ClusterDiagnosis {
                 .filter(Finding::trouble)
                 .toList();
         rest.addAll(ofGroups.subList(0, Math.min(MAX_GROUPS, ofGroups.size())));
+        rest.addAll(RestoreFindings.of(evidence.image(), evidence.image().topicNames()));
         rest.addAll(MoveFindings.of(evidence.image(), null));
         rest.sort(Comparator.comparing(finding -> !finding.trouble()));
         List<Finding> findings = new ArrayList<>(NodeFindings.of(evidence, partitions));
@@ -45,9 +46,13 @@ final class ClusterDiagnosis {
     }
 
     private static String verdict(List<Finding> findings, Evidence evidence, boolean hasRefused) {
-        if (findings.stream().anyMatch(Finding::trouble)) {
-            return WhyReport.severityOf(findings).equals(WhyReport.CRITICAL)
-                    ? " It is in trouble."
+        if (WhyReport.severityOf(findings).equals(WhyReport.CRITICAL)) {
+            return " It is in trouble.";
+        }
+        List<Finding> troubles = findings.stream().filter(Finding::trouble).toList();
+        if (!troubles.isEmpty()) {
+            return troubles.stream().allMatch(each -> each.cause().equals(RestoreFindings.CAUSE))
+                    ? " A restore is not finished."
                     : " A client or group is in trouble.";
         }
         if (!evidence.gaps().isEmpty()) {

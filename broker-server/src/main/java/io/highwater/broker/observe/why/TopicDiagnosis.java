@@ -65,6 +65,7 @@ final class TopicDiagnosis {
         List<Finding> findings = new ArrayList<>(NodeFindings.of(evidence, views));
         findings.addAll(new PartitionFindings(evidence, views).all());
         findings.addAll(StateTopicFindings.of(evidence, topic));
+        findings.addAll(RestoreFindings.of(evidence.image(), List.of(topic)));
         findings.addAll(MoveFindings.of(evidence.image(), topic));
         List<Finding> refusals = RefusalFindings.ofTopic(evidence, topic);
         findings.addAll(refusals);

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param gaps what this answer may lack, and why
  * @param events the newest first, at most {@link #MAX_EVENTS}
  * @param advertised the addresses for the command to try
- * @param severity {@link #CRITICAL}, "warning" if only clients or groups have trouble, or "ok"
+ * @param severity {@link #CRITICAL}, "warning" if only clients, groups or restores of topics have trouble, or "ok"
  */
 public record WhyReport(
         String summary,
