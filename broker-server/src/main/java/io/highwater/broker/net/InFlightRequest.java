@@ -1,8 +1,8 @@
 package io.highwater.broker.net;
 
 import io.highwater.broker.api.ApiRequest;
+import io.highwater.broker.api.ProducedBatch;
 import io.highwater.broker.api.RequestMemory;
-import io.highwater.broker.api.records.ProducedBatch;
 import io.highwater.broker.metrics.AnsweredRequest;
 import io.highwater.wire.frame.Request;
 import io.vertx.core.AsyncResult;

@@ -3,6 +3,7 @@ package io.highwater.broker.api.records;
 import io.highwater.broker.api.ApiHandler;
 import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.api.Delays;
+import io.highwater.broker.api.ProducedBatch;
 import io.highwater.broker.api.RetryWait;
 import io.highwater.broker.api.UnanswerableException;
 import io.highwater.broker.limits.StateLimit;

@@ -1,5 +1,6 @@
 package io.highwater.broker.api.records;
 
+import io.highwater.broker.api.ProducedBatch;
 import io.highwater.broker.limits.StateKind;
 import io.highwater.broker.limits.StateLimit;
 import io.highwater.broker.partition.Partition;

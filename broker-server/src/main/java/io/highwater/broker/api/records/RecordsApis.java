@@ -3,6 +3,7 @@ package io.highwater.broker.api.records;
 import io.highwater.broker.api.Delays;
 import io.highwater.broker.api.LongWork;
 import io.highwater.broker.api.PartitionsPerRequest;
+import io.highwater.broker.api.ProducedBatch;
 import io.highwater.broker.api.RequestRouter;
 import io.highwater.broker.coordinator.txn.TransactionVerifier;
 import io.highwater.broker.disk.DiskWorkers;

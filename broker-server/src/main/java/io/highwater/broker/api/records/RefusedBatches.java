@@ -1,5 +1,6 @@
 package io.highwater.broker.api.records;
 
+import io.highwater.broker.api.ProducedBatch;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;

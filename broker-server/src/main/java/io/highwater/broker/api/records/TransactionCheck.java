@@ -1,6 +1,7 @@
 package io.highwater.broker.api.records;
 
 import io.highwater.broker.api.ApiRequest;
+import io.highwater.broker.api.ProducedBatch;
 import io.highwater.broker.coordinator.txn.TransactionVerifier;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.replicas.Partitions;

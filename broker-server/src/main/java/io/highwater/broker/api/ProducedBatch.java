@@ -1,4 +1,4 @@
-package io.highwater.broker.api.records;
+package io.highwater.broker.api;
 
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -28,16 +28,16 @@ public final class ProducedBatch {
 
     private ProducedBatch() {}
 
-    static boolean isZstd(MemoryRecords records) {
+    public static boolean isZstd(MemoryRecords records) {
         return (attributes(records) & CODEC_MASK) == ZSTD;
     }
 
-    static boolean isTransactional(MemoryRecords records) {
+    public static boolean isTransactional(MemoryRecords records) {
         return (attributes(records) & TRANSACTIONAL) != 0;
     }
 
     /** Whether a request has records of a transaction. */
-    static boolean isTransactional(ProduceRequestData body) {
+    public static boolean isTransactional(ProduceRequestData body) {
         for (TopicProduceData topic : body.topicData()) {
             for (PartitionProduceData partition : topic.partitionData()) {
                 if (partition.records() instanceof MemoryRecords records && isTransactional(records)) {
@@ -66,24 +66,24 @@ public final class ProducedBatch {
     }
 
     /** Whether it is of an idempotent or transactional producer. */
-    static boolean hasProducer(MemoryRecords records) {
+    public static boolean hasProducer(MemoryRecords records) {
         return isBatch(records.buffer()) && producerId(records) >= 0;
     }
 
     /** Of a batch with a producer. */
-    static long producerId(MemoryRecords records) {
+    public static long producerId(MemoryRecords records) {
         ByteBuffer buffer = records.buffer();
         return buffer.getLong(buffer.position() + PRODUCER_ID_AT);
     }
 
     /** Of a batch with a producer. */
-    static short producerEpoch(MemoryRecords records) {
+    public static short producerEpoch(MemoryRecords records) {
         ByteBuffer buffer = records.buffer();
         return buffer.getShort(buffer.position() + PRODUCER_EPOCH_AT);
     }
 
     /** Of a batch with a producer. */
-    static int baseSequence(MemoryRecords records) {
+    public static int baseSequence(MemoryRecords records) {
         ByteBuffer buffer = records.buffer();
         return buffer.getInt(buffer.position() + BASE_SEQUENCE_AT);
     }
