@@ -89,7 +89,7 @@ public interface BrokerLifecycle {
     /**
      * Sends a heartbeat now.
      *
-     * @return completes when the controller has accepted one that was sent after this call. The caller must limit the wait
+     * @return completes when the controller has accepted one that was sent after this call, and never if none is
      */
     CompletionStage<Void> renewSession();
 

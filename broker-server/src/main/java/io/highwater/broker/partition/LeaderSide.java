@@ -241,10 +241,13 @@ public final class LeaderSide {
             Future<Boolean> sync = maintenance.sync();
             // A coordinator waits for the high watermark, and that waits for the sync.
             answer = append.expectedEpoch == ANY_EPOCH ? after(sync, answer) : answer;
-        } else if (append.appendedRecords > 0 && append.origin.isClient()) {
-            answer = tasks.paced(answer, append.sizeBytes, services.deadlines(), append.timeoutMs / 2);
         }
-        return append.acks == ACKS_ALL ? answer : answer.onSuccess(state::onAcknowledged);
+        if (append.acks != ACKS_ALL) {
+            answer = answer.onSuccess(state::onAcknowledged); // before the pacing, which fails no write
+        }
+        return !append.mustFlush && append.appendedRecords > 0 && append.origin.isClient()
+                ? tasks.paced(answer, append.sizeBytes, services.deadlines(), append.timeoutMs / 2)
+                : answer;
     }
 
     /** Null if that would take too long for this thread. */
@@ -494,8 +497,8 @@ public final class LeaderSide {
     }
 
     /** Whether this leader has acknowledged records that are not committed, and a successor could lack. Takes no lock. */
-    public boolean hasUnreplicatedRecords() {
-        return state.hasUnreplicatedRecords();
+    public boolean hasUncommittedAcks() {
+        return state.hasUncommittedAcks();
     }
 
     /** When clients last wrote here without asking for the copies. */

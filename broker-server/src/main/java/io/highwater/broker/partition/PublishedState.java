@@ -69,7 +69,7 @@ final class PublishedState {
         }
     }
 
-    boolean hasUnreplicatedRecords() {
+    boolean hasUncommittedAcks() {
         return role.leading() && acknowledgedOffset.get() > highWatermark;
     }
 

@@ -9,6 +9,7 @@ import io.highwater.controlplane.IsrChangeRequest;
 import io.highwater.controlplane.LeaderContact;
 import io.highwater.controlplane.MetadataProgress;
 import io.highwater.controlplane.ProducerIdBlock;
+import io.highwater.controlplane.QuorumState;
 import io.highwater.controlplane.access.Authorizer;
 import io.highwater.controlplane.access.Caller;
 import io.highwater.controlplane.access.Credentials;
@@ -56,6 +57,9 @@ public final class FakeControlPlane implements ControlPlane {
     /** What the controller says that it has committed. */
     public CompletableFuture<Long> committed = CompletableFuture.completedFuture(-1L);
 
+    /** Which voters answer. */
+    public List<QuorumState.Voter> voters = List.of();
+
     /** Starts with that image. */
     public FakeControlPlane(ClusterImage image) {
         this.image = image;
@@ -86,6 +90,11 @@ public final class FakeControlPlane implements ControlPlane {
     @Override
     public CompletionStage<Long> committedOffset() {
         return committed;
+    }
+
+    @Override
+    public CompletionStage<QuorumState> quorumState() {
+        return CompletableFuture.completedFuture(new QuorumState(activeController(), voters));
     }
 
     @Override

@@ -59,7 +59,7 @@ class WritesWithoutIdempotenceTest {
     void aResponseIsSentBeforeTheNextWriteBegins(int acks) throws Exception {
         CompletableFuture<Void> received = new CompletableFuture<>();
         network.answerAtOnce = () -> {
-            if (network.calls.size() > 1) {
+            if (network.calls.size() == SENT) {
                 received.join();
             }
             return new ProduceResponseData();
@@ -69,13 +69,13 @@ class WritesWithoutIdempotenceTest {
         client.sendRaw(writes(acks, false));
 
         try {
-            client.receive(0, ApiKeys.PRODUCE, Messages.PRODUCE);
+            for (int i = 0; i < SENT - 1; i++) {
+                client.receive(i, ApiKeys.PRODUCE, Messages.PRODUCE);
+            }
         } finally {
             received.complete(null);
         }
-        for (int i = 1; i < SENT; i++) {
-            client.receive(i, ApiKeys.PRODUCE, Messages.PRODUCE);
-        }
+        assertThat(client.receive(SENT - 1, ApiKeys.PRODUCE, Messages.PRODUCE)).isEqualTo(new ProduceResponseData());
     }
 
     /** Without epoll, the second response is the first that cannot be sent, as in Kafka. */

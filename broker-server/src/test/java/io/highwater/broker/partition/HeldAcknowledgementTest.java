@@ -54,7 +54,7 @@ class HeldAcknowledgementTest implements Membership {
             room.clock.advance(100);
 
             assertThat(response.result().error()).isEqualTo(answer);
-            assertThat(partition.leaderSide().hasUnreplicatedRecords())
+            assertThat(partition.leaderSide().hasUncommittedAcks())
                     .isEqualTo(answer == Errors.NONE && !event.equals("commit"));
         }
     }
@@ -80,7 +80,7 @@ class HeldAcknowledgementTest implements Membership {
             Partition partition = room.withFollower(Map.of());
 
             var unused = produce(partition, acks);
-            assertThat(partition.leaderSide().hasUnreplicatedRecords()).isEqualTo(acks != -1);
+            assertThat(partition.leaderSide().hasUncommittedAcks()).isEqualTo(acks != -1);
 
             if (event.equals("commit")) {
                 partition.fetch(PartitionRoom.replica(2, 1)).slice().release();
@@ -88,7 +88,7 @@ class HeldAcknowledgementTest implements Membership {
                 partition.follow(2, 1, 1);
                 partition.lead(new Leadership(2, 2, List.of(1, 2), List.of(1, 2)));
             }
-            assertThat(partition.leaderSide().hasUnreplicatedRecords()).isFalse();
+            assertThat(partition.leaderSide().hasUncommittedAcks()).isFalse();
         }
     }
 

@@ -76,6 +76,7 @@ class PausedLeaderIT {
                 .settings(
                         "highwater.cluster.id=" + ProcessCluster.CLUSTER_ID,
                         "broker.session.timeout.ms=3600000",
+                        "replica.lag.time.max.ms=3600000",
                         "min.insync.replicas=2")
                 .build()) {
             cluster.start();

@@ -113,7 +113,7 @@ public final class BrokerHealth {
         leaseEndMs = judgesLinks ? leaseEndMs : Long.MAX_VALUE;
         // Waiting requests end with their connections. Only a hung disk keeps the door closed: followers may come back.
         boolean closesListeners = (service == ServiceLevel.NONE && before != ServiceLevel.NONE)
-                || (isOut && now.trouble() == Trouble.DISK_HANGS);
+                || (isOut && now.trouble() == Trouble.DISK_HANGS && !handover.isBeingCopied(nowMs));
         boolean resigns = isOut
                 && now.trouble().isStalledDisk()
                 && signs.controller().isThisNode()

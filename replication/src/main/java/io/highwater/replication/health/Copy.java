@@ -11,7 +11,7 @@ import java.util.List;
  * @param replicas how many the partition has
  * @param hasRoom whether its log directory takes records
  * @param canGoAlone whether the controller can take this replica out while the broker stays
- * @param hasUnreplicatedRecords whether it leads, and has acknowledged records that a successor could lack. Only its own
+ * @param hasUncommittedAcks whether it leads, and has acknowledged records that a successor could lack. Only its own
  *     broker knows that
  */
 public record Copy(
@@ -22,7 +22,7 @@ public record Copy(
         int replicas,
         boolean hasRoom,
         boolean canGoAlone,
-        boolean hasUnreplicatedRecords) {
+        boolean hasUncommittedAcks) {
 
     /** As the metadata show it. */
     public Copy(
@@ -37,7 +37,7 @@ public record Copy(
     }
 
     /** The same, with what its own broker knows. */
-    public Copy withUnreplicatedRecords(boolean has) {
+    public Copy withUncommittedAcks(boolean has) {
         return new Copy(partition, role, othersInSync, minInSync, replicas, hasRoom, canGoAlone, has);
     }
 

@@ -21,6 +21,9 @@ final class Handover {
     /** After so long, the broker assumes that others lead: the controller's answer may never reach it. */
     private static final long CONFIRMED_AFTER_MS = 1_500;
 
+    /** Followers that take longer are probably blocked by the hung disk, like the clients that are to look for new leaders. */
+    static final long MAX_COPY_MS = 10_000;
+
     /** A controller that has resigned can win the next election. If it does so often, no other one may be able to. */
     private static final int MAX_RESIGNATIONS = 5;
 
@@ -31,6 +34,7 @@ final class Handover {
     private Set<String> givenUp = Set.of();
     private @Nullable String neededBy;
     private boolean awaitsReplication;
+    private boolean hasJustGivenUp;
     private long untroubledAtMs;
     private long troubledAtMs;
     private long leftAtMs;
@@ -48,7 +52,7 @@ final class Handover {
         static final Case NONE = new Case(Trouble.NONE, false, copy -> false, copy -> false);
 
         boolean mayGo(Copy copy) {
-            return isSpared.test(copy) && !copy.hasUnreplicatedRecords();
+            return isSpared.test(copy) && !copy.hasUncommittedAcks();
         }
     }
 
@@ -62,6 +66,7 @@ final class Handover {
         }
         neededBy = null;
         awaitsReplication = false;
+        hasJustGivenUp = false;
         boolean wasAway = isAway();
         if (!isTroubled && mayReturn && nowMs - troubledAtMs >= wait.waitMs(nowMs)) {
             wantsFence = false;
@@ -103,6 +108,7 @@ final class Handover {
                 next.add(copy.partition());
             }
         }
+        hasJustGivenUp = !givenUp.containsAll(next);
         givenUp = Set.copyOf(next);
     }
 
@@ -129,7 +135,14 @@ final class Handover {
      * has acknowledged. It must then acknowledge no further ones that only it has.
      */
     boolean isLeaving(ControllerContact controller, long nowMs) {
-        return awaitsReplication || (isAway() && !(isOut(controller, nowMs) && controller.hasTakenOut()));
+        return awaitsReplication
+                || hasJustGivenUp
+                || (isAway() && !(isOut(controller, nowMs) && controller.hasTakenOut()));
+    }
+
+    /** Whether followers may still be fetching the last acknowledged records, and so need their connections. */
+    boolean isBeingCopied(long nowMs) {
+        return awaitsReplication && troubledForMs(nowMs) < MAX_COPY_MS;
     }
 
     /** Counts a resignation of the active controller on this node, if one is allowed now. */

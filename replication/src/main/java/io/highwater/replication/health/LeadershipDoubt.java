@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 
 /**
  * Whether others can have replaced this broker as leader, and which {@link ServiceLevel} follows. A doubt ends when the
- * controller has confirmed the broker's roles, and at the latest after a session. A part of {@link BrokerHealth}.
+ * controller has confirmed the broker's roles, and at the latest a session after its cause. A part of {@link BrokerHealth}.
  */
 final class LeadershipDoubt {
     /**
@@ -40,7 +40,6 @@ final class LeadershipDoubt {
     /** The first signs of what makes this broker hand over, or makes the controller fence it. */
     private enum Sign {
         NONE,
-        HANDS_OVER,
         MISSES_FOLLOWERS,
         MISSES_CONTROLLER_AND_FOLLOWER
     }
@@ -84,9 +83,9 @@ final class LeadershipDoubt {
         hadControllerAtMs = signs.hasController() ? nowMs : hadControllerAtMs;
         isCutOff = (isCutOff || !isWaking) && isCutOff(signs, copies, nowMs);
         notCutOffAtMs = isCutOff ? notCutOffAtMs : nowMs;
-        Sign sign = isHandingOver ? Sign.HANDS_OVER : signOfLinks(signs, receiving, nowMs);
+        Sign sign = signOfLinks(signs, receiving, nowMs);
         // The hold outlasts its sign, since news of a successor can come late. A leader that stays commits meanwhile.
-        if (isCutOff || (sign != Sign.NONE && sign != lastSign)) {
+        if (isCutOff || isHandingOver || (sign != Sign.NONE && sign != lastSign)) {
             holdsUntilMs = nowMs + sessionTimeoutMs + HOLD_BEYOND_SESSION_MS;
             confirmableFromMs = Math.max(confirmableFromMs, nowMs);
         }

@@ -161,10 +161,10 @@ class BrokerHealthTest {
         Signs signs = new Signs(
                 disk, isFull, Map.of(2, FETCHES, 3, FETCHES), Set.of(), true, ControllerContact.GOOD, Reports.NONE);
         Verdict verdict = Verdict.WELL;
-        for (; nowMs < 3_000; nowMs += 100) {
+        for (; nowMs < 30_000; nowMs += 100) {
             health.onAnswer(2, true, nowMs);
             health.onAnswer(3, true, nowMs);
-            verdict = health.onTick(signs, () -> List.of(copy.withUnreplicatedRecords(true)), true, nowMs);
+            verdict = health.onTick(signs, () -> List.of(copy.withUncommittedAcks(true)), true, nowMs);
         }
         assertThat(verdict.isAway()).isFalse();
         assertThat(verdict.service()).isEqualTo(ServiceLevel.HOLDS_ACKNOWLEDGEMENTS);
@@ -172,6 +172,41 @@ class BrokerHealthTest {
 
         assertThat(health.onTick(signs, () -> List.of(copy), true, nowMs).wantsFence())
                 .isTrue();
+    }
+
+    @Test
+    void aHungDiskShutsOutNoFollowerThatIsStillCopyingAcknowledgedRecords() {
+        copies.add(new Copy("clicks-0", Copy.Role.LEADER, List.of(2, 3), 2, 3, true, true, true));
+        Signs signs = new Signs(
+                DiskHealth.State.HANGS,
+                false,
+                Map.of(2, FETCHES, 3, FETCHES),
+                Set.of(),
+                true,
+                ControllerContact.GOOD,
+                Reports.NONE);
+
+        for (; nowMs <= Handover.MAX_COPY_MS; nowMs += 100) {
+            health.onAnswer(2, true, nowMs);
+            health.onAnswer(3, true, nowMs);
+            assertThat(health.onTick(signs, () -> copies, true, nowMs).closesListeners())
+                    .isEqualTo(nowMs == Handover.MAX_COPY_MS);
+        }
+    }
+
+    @Test
+    void aPartitionThatIsGivenUpAfterTheOthersGetsItsOwnHold() {
+        Copy clicks = new Copy("clicks-0", Copy.Role.LEADER, List.of(2, 3), 2, 3, true, true);
+        copies.add(clicks.withUncommittedAcks(true));
+        Reports complain = new Reports(Map.of(2, COMPLAINS, 3, COMPLAINS));
+        assertThat(after(20_000, SILENT, SILENT, true, complain).service()).isEqualTo(ServiceLevel.FULL);
+
+        copies.set(1, clicks);
+        Verdict verdict = after(100, SILENT, SILENT, true, complain);
+
+        assertThat(verdict.givenUp()).contains("clicks-0");
+        assertThat(verdict.service()).isEqualTo(ServiceLevel.HOLDS_ACKNOWLEDGEMENTS);
+        assertThat(health.wantsConfirmation(nowMs)).isFalse();
     }
 
     @Test

@@ -181,7 +181,7 @@ public final class HealthWatch implements LocalBroker, AutoCloseable {
 
     @Override
     public Supplier<Answer> confirmRoles() {
-        return new RoleConfirmation(controlPlane, partitions);
+        return new RoleConfirmation(controlPlane, controlPlane.lifecycle()::renewSession, partitions::applied);
     }
 
     /** A directory that is offline does not count: its replicas have left their ISRs. */

@@ -84,7 +84,7 @@ final class OwnReplicas {
                                 minInSync,
                                 !partition.leaderSide().isDiskFull(),
                                 mayGoAlone && knowsDirectories && controllerAnswers)
-                        .withUnreplicatedRecords(partition.leaderSide().hasUnreplicatedRecords()));
+                        .withUncommittedAcks(partition.leaderSide().hasUncommittedAcks()));
             }
         }
         return copies;

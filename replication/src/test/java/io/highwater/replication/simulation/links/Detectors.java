@@ -117,7 +117,7 @@ final class Detectors implements LocalBroker {
         return broker.replicas.values().stream()
                 .map(replica -> broker.metadata()
                         .copy(replica.partition, node.id, !broker.isFull(), controllerAnswers)
-                        .withUnreplicatedRecords(replica.hasUnreplicatedRecords()))
+                        .withUncommittedAcks(replica.hasUncommittedAcks()))
                 .toList();
     }
 

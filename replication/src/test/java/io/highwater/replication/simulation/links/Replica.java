@@ -176,7 +176,7 @@ final class Replica {
         settle(leader, List.of());
     }
 
-    boolean hasUnreplicatedRecords() {
+    boolean hasUncommittedAcks() {
         return leader != null && acknowledgedOffset > highWatermark;
     }
 
