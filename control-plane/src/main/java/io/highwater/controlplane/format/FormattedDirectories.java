@@ -170,28 +170,15 @@ final class FormattedDirectories {
 
     /** Kafka before 3.7 wrote no {@code directory.id}. It is added, as later releases of Kafka do at a start. */
     FormattedDirectories withDirectoryIds() {
-        List<String> lacking = found.logDirProps().keySet().stream()
-                .filter(path -> found.logDirProps().get(path).directoryId().isEmpty())
+        List<Path> lacking = found.logDirProps().entrySet().stream()
+                .filter(each -> each.getValue().directoryId().isEmpty())
+                .map(each -> Path.of(each.getKey()))
                 .toList();
-        if (lacking.isEmpty()) {
+        if (lacking.isEmpty() || found.clusterId().isEmpty()) {
             return this;
         }
-        MetaPropertiesEnsemble.Copier copier = new MetaPropertiesEnsemble.Copier(found);
-        for (String path : lacking) {
-            Uuid id = copier.generateValidDirectoryId();
-            LOG.warn("{} has a meta.properties without directory.id, and gets the new one {}", path, id);
-            copier.setLogDirProps(
-                    path,
-                    new MetaProperties.Builder(found.logDirProps().get(path))
-                            .setDirectoryId(id)
-                            .build());
-        }
-        try {
-            copier.writeLogDirChanges();
-        } catch (IOException failed) {
-            throw new ControlPlaneException(
-                    Reason.DISK, "cannot write meta.properties: " + failed.getMessage(), failed);
-        }
+        LOG.warn("meta.properties in {} has no directory.id, and gets one", lacking);
+        new LostIdentities(settings, ids()).complete(lacking, found.clusterId().get());
         return load(settings);
     }
 

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.metadata.properties.MetaProperties;
 import org.apache.kafka.metadata.properties.MetaPropertiesEnsemble;
@@ -36,7 +37,19 @@ final class LostIdentities {
      * @throws ControlPlaneException if it is not clear which directory has which id; then nothing is written
      */
     void restore(Collection<Path> directories, String clusterId) {
-        Map<Path, Uuid> ids = find(directories);
+        write(find(directories), clusterId);
+    }
+
+    /** The same for files that only lack the id, perhaps because they never had one. Without a metadata log it is a new one. */
+    void complete(Collection<Path> directories, String clusterId) {
+        write(
+                DirectoryContent.holdsMetadataLog(settings.metadataLogDirectory())
+                        ? find(directories)
+                        : directories.stream().collect(Collectors.toMap(path -> path, path -> Uuid.randomUuid())),
+                clusterId);
+    }
+
+    private void write(Map<Path, Uuid> ids, String clusterId) {
         ids.forEach((directory, id) -> {
             MetaProperties owner = new MetaProperties.Builder()
                     .setVersion(MetaPropertiesVersion.V1)

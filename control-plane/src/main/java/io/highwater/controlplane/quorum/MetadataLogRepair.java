@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * controller does so only when another one leads, and so has all committed records. Blocks.
  */
 public final class MetadataLogRepair {
-    /** In the log's directory, where Kafka ignores it. The next repair replaces files of the same names. */
+    /** In the log's directory, where Kafka ignores it. */
     static final String ASIDE = "damaged";
 
     private static final Logger LOG = LoggerFactory.getLogger(MetadataLogRepair.class);

@@ -56,6 +56,17 @@ class NodeFormatTest {
         assertThat(NodeFormat.readOrFormat(node, null)).isEqualTo(started);
     }
 
+    /** With another id, the only voter of a dynamic quorum would never be elected again. */
+    @Test
+    void aVoterWhoseFileHasLostItsIdGetsTheOldOneBack() throws IOException {
+        NodeSettings node = node(1, "a").build();
+        NodeIdentity formatted = NodeFormat.readOrFormat(node, null);
+        Files.writeString(
+                root.resolve("a/meta.properties"), "version=1\nnode.id=1\ncluster.id=" + formatted.clusterId());
+
+        assertThat(NodeFormat.readOrFormat(node, null).directories()).isEqualTo(formatted.directories());
+    }
+
     @Test
     void aBrokerGetsNoSnapshot() {
         NodeSettings broker = NodeSettings.node(2, Role.BROKER)
