@@ -9,6 +9,7 @@ import io.highwater.broker.backup.store.BackupId;
 import io.highwater.broker.backup.store.BackupLease;
 import io.highwater.broker.backup.store.BackupStore;
 import io.highwater.broker.backup.store.Manifest;
+import io.highwater.broker.backup.store.UnfinishedTopics;
 import io.highwater.broker.boot.Node;
 import io.highwater.broker.boot.Reason;
 import io.highwater.broker.boot.StartRefusedException;
@@ -106,6 +107,9 @@ record RestoreCommand(BackupConsole console) implements Command {
         NodeRestore restore = new NodeRestore(store, manifest, cluster, config, node, skipped);
         RestoreReport report = new RestoreReport(console, manifest, catalog, cluster, config);
         report.plan(request, restore, store);
+        catalog.topics().stream()
+                .filter(topic -> topics.isEmpty() || topics.contains(topic.name()))
+                .forEach(topic -> UnfinishedTopics.inBackup(topic).ifPresent(console::note));
         restore.check(arguments.voters());
         if (!arguments.has(Option.DRY_RUN)) {
             RootWarning.of(arguments.file(), node.allDirectories()).ifPresent(console::note);

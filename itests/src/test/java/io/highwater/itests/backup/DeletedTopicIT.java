@@ -372,6 +372,10 @@ class DeletedTopicIT {
             assertThat(why("topic", "whole")).contains("whole is not finished", "restore --finish");
             assertThat(why("topic", "anew")).doesNotContain("restore");
             assertThat(why()).contains("half is not complete", "is not finished: retention");
+            String withHalf = BackupCommands.backUp(cluster.bootstrapServers());
+            assertThat(restore(program, withHalf + " --topics half --as again --dry-run")
+                            .err())
+                    .contains("this backup has half as an incomplete restore had left it");
         }
         List<String> finish = List.of("restore", id, "--finish", "--bootstrap-server", serversOf(program));
 

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * restore has no right on the cluster, and so it ends with its topic. A topic can only have settings that Kafka knows,
  * so it is a list of throttled replicas, of partitions that cannot exist.
  *
- * @param isWritten whether all records are there, and the groups are moved
+ * @param isWritten whether all records are there, and the restore has tried to move the groups
  * @param suspended the topic's own retention and tiering. It took those that are absent from its brokers
  * @param fileSettings those of the original's brokers that kept its records
  */
@@ -35,6 +35,9 @@ public record TopicRestoreMark(
     private static final Pattern ENTRY = Pattern.compile("21000000(\\d)([012]):(\\d{1,10})");
 
     private static final int PART_BITS = 31;
+
+    /** No backup's id has more seconds since 1970. */
+    private static final int MAX_TIME_BITS = 37;
 
     /** The fields. They are stored, so none may change. */
     private static final int WRITTEN = 0;
@@ -59,7 +62,7 @@ public record TopicRestoreMark(
         Long written = fields.get(WRITTEN);
         Long time = fields.get(BACKUP_TIME);
         Long tag = fields.get(BACKUP_TAG);
-        if (written == null || time == null || tag == null || (time >>> 37) != 0) { // the last is after the year 6000
+        if (written == null || time == null || tag == null || (time >>> MAX_TIME_BITS) != 0) {
             return null;
         }
         Map<String, String> suspended = new TreeMap<>();

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
@@ -60,6 +61,13 @@ public final class UnfinishedTopics {
         return source == null ? null : incomplete(List.of(topic), source);
     }
 
+    /** A warning if a backup has saved this topic while it was half restored. Restoring it again drops its mark. */
+    public static Optional<String> inBackup(BackupCatalog.Topic topic) {
+        return Optional.ofNullable(sourceIfIncomplete(topic.settings()))
+                .map(source -> "Warning: this backup has " + topic.name() + " as an incomplete restore had left it, so"
+                        + " it may lack records, and has no retention. Name an earlier backup to get the whole topic.");
+    }
+
     private static @Nullable String sourceIfIncomplete(Map<String, String> own) {
         TopicRestoreMark mark = TopicRestoreMark.in(own);
         if (mark != null) {
@@ -71,7 +79,8 @@ public final class UnfinishedTopics {
     private static String incomplete(List<String> topics, String source) {
         return "The restore of " + namesOf(topics) + " is not complete, so records may be missing, and retention and"
                 + " compaction are off. Unless it still runs, run highwater restore --topics again, with " + source
-                + " and the same options. To give it up, delete what it has restored.";
+                + " and the same options. To give it up, delete what it has restored, or keep that and delete its"
+                + " setting " + TopicRestoreMark.SETTING + ".";
     }
 
     private static String namesOf(List<String> topics) {

@@ -41,8 +41,11 @@ import org.jspecify.annotations.Nullable;
 final class RemoteLeader implements PartitionLeader {
     private static final int PRODUCE_TIMEOUT_MS = 15_000;
 
-    /** A consumer would get the high watermark, and a debugging replica an answer from a follower too. */
-    private static final int AS_REPLICA = Integer.MAX_VALUE;
+    /**
+     * A consumer (-1) would get the high watermark, and a debugging replica (-2) an answer from a follower too. With a
+     * broker's id, the connection would count as one of a node.
+     */
+    private static final int AS_REPLICA = -3;
 
     private final TargetTopic topic;
     private final Uuid topicId;

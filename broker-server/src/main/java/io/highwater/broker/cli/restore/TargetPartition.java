@@ -57,10 +57,7 @@ final class TargetPartition {
         long producerId = records.firstBatch().producerId();
         long next = offset + records.firstBatch().nextOffset();
         call("write to " + name, () -> {
-            long end = logEnd();
-            if (end < offset) {
-                throw new IOException("it has lost records: its log ends at " + end + " in place of " + offset);
-            }
+            long end = atLeast(offset, logEnd());
             if (end == offset) {
                 leader.checkSettings();
                 if (leader.produce(records) == offset) {
@@ -79,15 +76,22 @@ final class TargetPartition {
         });
     }
 
-    /** Fails if a write that was held up on its way has arrived after all {@code count} records. */
+    /** Fails if some of the {@code count} records are gone, or a write that was held up on its way has arrived after them. */
     void checkNoneIsRepeated(long count, long producerId) throws IOException, InterruptedException {
         call("restore into " + name, () -> {
-            RecordBatch behind = leader.logEnd() > count ? leader.committedBatchAt(count) : null;
+            RecordBatch behind = atLeast(count, leader.logEnd()) > count ? leader.committedBatchAt(count) : null;
             if (behind != null && behind.producerId() == producerId) {
                 throw misplaced(behind, producerId);
             }
             return count;
         });
+    }
+
+    private static long atLeast(long written, long end) throws IOException {
+        if (end < written) {
+            throw new IOException("it has lost records: its log ends at " + end + " in place of " + written);
+        }
+        return end;
     }
 
     private long logEnd() throws IOException, ExecutionException, InterruptedException {

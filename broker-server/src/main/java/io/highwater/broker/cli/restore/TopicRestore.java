@@ -4,6 +4,7 @@ import io.highwater.broker.backup.store.BackupCatalog;
 import io.highwater.broker.backup.store.BackupCheck;
 import io.highwater.broker.backup.store.BackupLease;
 import io.highwater.broker.backup.store.BackupStore;
+import io.highwater.broker.backup.store.UnfinishedTopics;
 import io.highwater.broker.cli.backup.BackupConsole;
 import io.highwater.broker.cli.client.ClusterConnection;
 import io.highwater.coordination.history.Phrases;
@@ -73,6 +74,7 @@ public final class TopicRestore implements AutoCloseable {
     private int restoreFrom(ChosenBackup backup, boolean isDryRun) throws IOException, InterruptedException {
         List<TopicPlan> plans = new ArrayList<>();
         for (String name : request.topics()) {
+            UnfinishedTopics.inBackup(backup.topic(name)).ifPresent(console::note);
             plans.add(plan(backup, backup.topic(name)));
         }
         groups.checkAllAreStopped();

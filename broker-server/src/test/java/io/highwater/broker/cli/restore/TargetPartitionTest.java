@@ -88,6 +88,8 @@ class TargetPartitionTest {
         partition(used, MAX_ATTEMPTS).checkNoneIsRepeated(RECORDS, PRODUCER);
         assertThatThrownBy(() -> partition(delayed, MAX_ATTEMPTS).checkNoneIsRepeated(RECORDS, PRODUCER))
                 .hasMessageContaining("has a batch twice");
+        assertThatThrownBy(() -> partition(new SimulatedLeader(), MAX_ATTEMPTS).checkNoneIsRepeated(RECORDS, PRODUCER))
+                .hasStackTraceContaining("has lost records");
     }
 
     private static boolean completes(SimulatedLeader leader, int attempts) throws InterruptedException {
