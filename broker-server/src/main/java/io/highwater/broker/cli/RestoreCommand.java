@@ -158,6 +158,9 @@ record RestoreCommand(BackupConsole console) implements Command {
         try (Admin admin = connection.admin()) {
             RestoreFinish.Result result =
                     RestoreFinish.run(admin, named, id -> readSuspended(arguments, id, cluster.id()), console);
+            if (!result.changedTopics().isEmpty()) {
+                console.note("Changed: " + Phrases.list(result.changedTopics()) + ".");
+            }
             List<String> lines = new ArrayList<>(result.faults());
             lines.add("Topics that have got settings back: "
                     + result.changedTopics().size());
