@@ -395,7 +395,7 @@ public final class TestNode implements AutoCloseable, ControllerRequests, Partit
         public Runnable every(long firstMs, long intervalMs, String name, Task work) {
             AtomicReference<Runnable> end = new AtomicReference<>(() -> {});
             periodic.add(() -> end.set(super.every(firstMs, intervalMs, name, work)));
-            return () -> end.get().run();
+            return () -> Objects.requireNonNull(end.get()).run();
         }
     }
 
