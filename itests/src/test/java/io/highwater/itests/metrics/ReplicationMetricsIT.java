@@ -177,8 +177,7 @@ class ReplicationMetricsIT {
         long startNanos = System.nanoTime();
         double heldMs;
 
-        try (KafkaProducer<String, String> producer = Clients.producer(
-                        cluster.bootstrapServers(), Map.of("acks", "all", "enable.idempotence", "false"));
+        try (KafkaProducer<String, String> producer = Clients.producer(cluster.bootstrapServers(), Map.of());
                 HeldRequests fetches = fetchesOf(SLOW).hold()) {
             fetches.await(1);
             // When the second write is in the log, the local time of the first is over.

@@ -149,6 +149,8 @@ class StoriesIT {
         createTopicLedByAnotherBrokerThanTheController();
         PartitionState before;
         try (KafkaProducer<String, String> producer = Clients.producer(cluster.bootstrapServers(), withoutRetries());
+                // Without idempotence, a write waits for the last one of its connection.
+                KafkaProducer<String, String> another = Clients.producer(cluster.bootstrapServers(), withoutRetries());
                 HeldRequests ofSecond = holdFetchesAfter(producer, 990, second);
                 HeldRequests ofThird = heldFetches(third)) {
             before = cluster.state(topic, 0);
@@ -158,7 +160,7 @@ class StoriesIT {
             cluster.await(topic, 0, logEndOffset(first, 995));
             ofSecond.release();
             ofSecond.await(1);
-            unsure.addAll(send(producer, 995, 1_000));
+            unsure.addAll(send(another, 995, 1_000));
             PartitionState last = cluster.await(topic, 0, logEndOffset(first, 1_000));
             assertThat(offsets(last)).containsExactly(1_000L, 995L, 990L, 990L);
 
