@@ -148,19 +148,24 @@ class StoriesIT {
     void theDeadLeader() throws Exception {
         createTopicLedByAnotherBrokerThanTheController();
         PartitionState before;
-        try (KafkaProducer<String, String> producer = Clients.producer(cluster.bootstrapServers(), withoutRetries());
-                // Without idempotence, a write waits for the last one of its connection.
-                KafkaProducer<String, String> another = Clients.producer(cluster.bootstrapServers(), withoutRetries());
+        // Without idempotence, a write waits for the last one of its connection. So each batch has its own producer.
+        Map<String, String> untilFlushed = new HashMap<>(withoutRetries());
+        untilFlushed.put("linger.ms", "25000");
+        try (KafkaProducer<String, String> producer = Clients.producer(cluster.bootstrapServers(), Map.of());
+                KafkaProducer<String, String> early = Clients.producer(cluster.bootstrapServers(), untilFlushed);
+                KafkaProducer<String, String> late = Clients.producer(cluster.bootstrapServers(), untilFlushed);
                 HeldRequests ofSecond = holdFetchesAfter(producer, 990, second);
                 HeldRequests ofThird = heldFetches(third)) {
             before = cluster.state(topic, 0);
             ofSecond.await(1);
             ofThird.await(1);
-            List<Future<RecordMetadata>> unsure = new ArrayList<>(send(producer, 990, 995));
+            List<Future<RecordMetadata>> unsure = new ArrayList<>(send(early, 990, 995));
+            new Thread(early::flush).start();
             cluster.await(topic, 0, logEndOffset(first, 995));
             ofSecond.release();
             ofSecond.await(1);
-            unsure.addAll(send(another, 995, 1_000));
+            unsure.addAll(send(late, 995, 1_000));
+            new Thread(late::flush).start();
             PartitionState last = cluster.await(topic, 0, logEndOffset(first, 1_000));
             assertThat(offsets(last)).containsExactly(1_000L, 995L, 990L, 990L);
 
