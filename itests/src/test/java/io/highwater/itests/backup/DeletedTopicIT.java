@@ -382,7 +382,10 @@ class DeletedTopicIT {
         CommandRun first = BackupCommands.run(finish);
 
         assertThat(first.exitCode()).isOne();
-        assertThat(first.out()).contains("\"changedTopics\":[\"changed\",\"whole\"]", "half is not complete", id);
+        // Other tests leave restored topics, and the id of a backup that they have deleted can come again.
+        assertThat(first.out())
+                .contains("\"changed\"", "\"whole\"", "half is not complete", id)
+                .doesNotContain("\"gone\"", "\"anew\"", "\"half\"");
         awaitSettings(program, "whole", own);
         awaitSettings(program, "changed", Map.of("retention.ms", "5"));
         awaitSettings(program, "anew", off);
