@@ -29,7 +29,7 @@ final class MarkedTopics {
     private final List<String> withoutRetention = new ArrayList<>();
 
     /** @param id only the topics from this backup; null for all */
-    MarkedTopics(Map<String, TopicSettings> topics, @Nullable String id) {
+    MarkedTopics(Map<String, ShownSettings> topics, @Nullable String id) {
         topics.forEach((name, settings) -> add(name, settings, id));
     }
 
@@ -51,7 +51,7 @@ final class MarkedTopics {
         return hints;
     }
 
-    private void add(String name, TopicSettings settings, @Nullable String id) {
+    private void add(String name, ShownSettings settings, @Nullable String id) {
         Map<String, String> own = settings.own();
         TopicRestoreMark mark = TopicRestoreMark.in(own);
         String incomplete = UnfinishedTopics.ifIncomplete(name, own);
@@ -70,7 +70,7 @@ final class MarkedTopics {
         }
     }
 
-    private void addWritten(String name, TopicSettings settings, TopicRestoreMark mark) {
+    private void addWritten(String name, ShownSettings settings, TopicRestoreMark mark) {
         List<String> missing = mark.pending(settings.own()).contains(TopicConfig.RETENTION_MS_CONFIG)
                 ? mark.fileSettings().missingRetention(settings.ofBrokers())
                 : List.of();

@@ -47,7 +47,7 @@ public final class RestoreFinish {
 
     private final Admin admin;
     private final BackupConsole console;
-    private final Map<String, TopicSettings> present = new TreeMap<>();
+    private final Map<String, ShownSettings> present = new TreeMap<>();
     private final Set<String> denied = new TreeSet<>();
     private final Set<String> refused = new TreeSet<>();
     private final Set<String> changed = new TreeSet<>();
@@ -104,7 +104,7 @@ public final class RestoreFinish {
     private MarkedTopics finishTopics(List<String> names, @Nullable String id)
             throws ExecutionException, InterruptedException {
         for (List<String> some : batchesOf(names)) {
-            present.putAll(TopicSettings.read(admin, some, denied));
+            present.putAll(ShownSettings.read(admin, some, denied));
         }
         MarkedTopics marked = new MarkedTopics(present, id);
         faults.addAll(marked.faults);
@@ -301,7 +301,7 @@ public final class RestoreFinish {
         for (Topic topic : topics) {
             for (String name : names.apply(topic)) {
                 String own = topic.settings().get(name);
-                changes.computeIfAbsent(TopicSettings.resourceOf(topic.name()), unused -> new ArrayList<>())
+                changes.computeIfAbsent(ShownSettings.resourceOf(topic.name()), unused -> new ArrayList<>())
                         .add(new AlterConfigOp(
                                 new ConfigEntry(name, own),
                                 own == null ? AlterConfigOp.OpType.DELETE : AlterConfigOp.OpType.SET));

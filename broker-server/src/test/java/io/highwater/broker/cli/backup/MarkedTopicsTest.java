@@ -124,6 +124,6 @@ class MarkedTopicsTest {
     }
 
     private static MarkedTopics find(Map<String, String> own, Set<String> ofBrokers, @Nullable String id) {
-        return new MarkedTopics(Map.of("orders", new TopicSettings(own, ofBrokers)), id);
+        return new MarkedTopics(Map.of("orders", new ShownSettings(own, ofBrokers)), id);
     }
 }

@@ -21,13 +21,13 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
  *
  * @param ofBrokers the names of the defaults that the answering broker has been given
  */
-record TopicSettings(Map<String, String> own, Set<String> ofBrokers) {
+record ShownSettings(Map<String, String> own, Set<String> ofBrokers) {
     /** By name. Leaves out topics that were just deleted, and adds those to {@code denied} that the login may not see. */
-    static Map<String, TopicSettings> read(Admin admin, List<String> topics, Set<String> denied)
+    static Map<String, ShownSettings> read(Admin admin, List<String> topics, Set<String> denied)
             throws ExecutionException, InterruptedException {
-        Map<String, TopicSettings> found = new TreeMap<>();
+        Map<String, ShownSettings> found = new TreeMap<>();
         var answers = admin.describeConfigs(
-                topics.stream().map(TopicSettings::resourceOf).toList(),
+                topics.stream().map(ShownSettings::resourceOf).toList(),
                 new DescribeConfigsOptions().includeSynonyms(true));
         for (var each : answers.values().entrySet()) {
             try {
@@ -47,7 +47,7 @@ record TopicSettings(Map<String, String> own, Set<String> ofBrokers) {
         return new ConfigResource(ConfigResource.Type.TOPIC, topic);
     }
 
-    private static TopicSettings of(Config config) {
+    private static ShownSettings of(Config config) {
         Map<String, String> own = new HashMap<>();
         Set<String> ofBrokers = new HashSet<>();
         for (ConfigEntry entry : config.entries()) {
@@ -59,6 +59,6 @@ record TopicSettings(Map<String, String> own, Set<String> ofBrokers) {
                             && synonym.source() != ConfigSource.DYNAMIC_TOPIC_CONFIG)
                     .forEach(synonym -> ofBrokers.add(synonym.name()));
         }
-        return new TopicSettings(own, ofBrokers);
+        return new ShownSettings(own, ofBrokers);
     }
 }
