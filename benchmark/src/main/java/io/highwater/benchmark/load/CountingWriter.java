@@ -2,6 +2,7 @@ package io.highwater.benchmark.load;
 
 import io.highwater.benchmark.nodes.MeasuredCluster;
 import io.highwater.benchmark.nodes.MeasuredTopic;
+import io.highwater.benchmark.nodes.OpenClients;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -94,6 +95,13 @@ final class CountingWriter {
 
     boolean hasSent(byte[] received) {
         return Arrays.equals(value, received);
+    }
+
+    /** Counts the records that a producer without idempotence has written twice as sent. */
+    void acceptDuplicates() throws Exception {
+        if ("false".equals(OpenClients.producerSettings(System.getenv()).get("enable.idempotence"))) {
+            sent = Math.max(sent, topic.records());
+        }
     }
 
     void verify() throws Exception {

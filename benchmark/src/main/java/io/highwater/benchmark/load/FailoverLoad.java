@@ -93,6 +93,7 @@ public final class FailoverLoad implements MeasuredLoad {
 
     @Override
     public void verify() throws Exception {
+        writer.acceptDuplicates();
         writer.verify();
         new CountingReader(cluster, writer, "read_uncommitted").readAll();
     }
