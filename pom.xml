@@ -30,6 +30,7 @@
   </scm>
 
   <modules>
+    <module>harness</module>
     <module>wire</module>
     <module>storage</module>
     <module>replication</module>
@@ -100,9 +101,9 @@
       <properties>
         <groups>long</groups>
         <highwater.archive.after>0</highwater.archive.after>
-        <!-- For all classes of a module together. Those of itests need over half an hour on two slow cores. -->
+        <!-- For all classes of a module together. -->
         <surefire.timeout>3600</surefire.timeout>
-        <test.skipped.tag />
+        <test.skipped.tag>soak</test.skipped.tag>
       </properties>
     </profile>
     <profile>
@@ -119,6 +120,7 @@
       <properties>
         <forkCount>1</forkCount>
         <groups>measure</groups>
+        <test.quiet>false</test.quiet>
         <test.timeout>30d</test.timeout>
         <surefire.timeout>0</surefire.timeout>
         <test.skipped.tag />
@@ -131,6 +133,7 @@
         <property><name>test</name></property>
       </activation>
       <properties>
+        <test.quiet>false</test.quiet>
         <test.timeout>30d</test.timeout>
         <surefire.timeout>0</surefire.timeout>
         <test.skipped.tag />
@@ -331,13 +334,15 @@
     <failsafe.timeout>${surefire.timeout}</failsafe.timeout>
     <!-- After how many starts of nodes a JVM of itests makes a class archive for them. -->
     <highwater.archive.after>12</highwater.archive.after>
+    <!-- What a test prints goes to target/test-output, and is shown only if it fails. -->
+    <test.quiet>true</test.quiet>
     <coverage.agent />
     <test.compiler.level>1</test.compiler.level>
     <!-- Assertions are on, so that every invariant is checked. -->
     <test.jvm>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.compiler.level} -Dio.netty.leakDetection.level=advanced
       -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=128m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote
       -Djunit.jupiter.execution.timeout.default=${test.timeout} -Djunit.jupiter.execution.timeout.threaddump.enabled=true
-      -Djunit.jupiter.execution.timeout.mode=disabled_on_debug</test.jvm>
+      -Djunit.jupiter.execution.timeout.mode=disabled_on_debug -Dhighwater.test.quiet=${test.quiet}</test.jvm>
   </properties>
 
   <dependencyManagement>
@@ -370,6 +375,11 @@
         <version>${micrometer.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.highwater</groupId>
+        <artifactId>harness</artifactId>
+        <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.highwater</groupId>

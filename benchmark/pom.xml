@@ -12,7 +12,7 @@
   <name>Highwater benchmark</name>
   <description>Measures Highwater beside Kafka: bin/benchmark.</description>
 
-  <!-- Only libraries that the broker has too. -->
+  <!-- Only the harness, and libraries that the broker has too. -->
   <dependencies>
     <!-- For the planner, which is timed in a process of its own. -->
     <dependency>
@@ -48,6 +48,10 @@
     <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.highwater</groupId>
+      <artifactId>harness</artifactId>
     </dependency>
   </dependencies>
 

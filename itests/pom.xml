@@ -90,6 +90,11 @@
         <exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>
       </exclusions>
     </dependency>
+    <dependency>
+      <groupId>io.highwater</groupId>
+      <artifactId>harness</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -152,6 +157,7 @@
     <profile>
       <id>takeover</id>
       <properties>
+        <test.quiet>false</test.quiet>
         <test.timeout>30d</test.timeout>
         <surefire.timeout>0</surefire.timeout>
         <excludedGroups>measure,upgrade</excludedGroups>
@@ -201,6 +207,7 @@
     <profile>
       <id>upgrade</id>
       <properties>
+        <test.quiet>false</test.quiet>
         <test.timeout>30d</test.timeout>
         <surefire.timeout>0</surefire.timeout>
         <excludedGroups>measure,takeover</excludedGroups>
@@ -218,6 +225,7 @@
     <profile>
       <id>soak</id>
       <properties>
+        <test.quiet>false</test.quiet>
         <test.timeout>30d</test.timeout>
         <surefire.timeout>0</surefire.timeout>
         <test.skipped.tag />
@@ -231,6 +239,7 @@
     <profile>
       <id>lifecycle</id>
       <properties>
+        <test.quiet>false</test.quiet>
         <test.timeout>30d</test.timeout>
         <surefire.timeout>0</surefire.timeout>
         <test.skipped.tag />

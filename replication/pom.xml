@@ -16,4 +16,12 @@
     <!-- The simulations run little code for long, so the optimising compiler pays. -->
     <test.compiler.level>4</test.compiler.level>
   </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.highwater</groupId>
+      <artifactId>harness</artifactId>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
 </project>

@@ -40,5 +40,10 @@
       <artifactId>kafka-storage</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.highwater</groupId>
+      <artifactId>harness</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

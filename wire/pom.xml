@@ -29,5 +29,10 @@
       <groupId>io.netty</groupId>
       <artifactId>netty-codec-base</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.highwater</groupId>
+      <artifactId>harness</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

@@ -53,6 +53,11 @@
       <version>5.0.0-2.2</version>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.highwater</groupId>
+      <artifactId>harness</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -36,6 +36,11 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <dependency>
+      <groupId>io.highwater</groupId>
+      <artifactId>harness</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -6,11 +6,11 @@ import io.highwater.benchmark.network.IsolatedRun;
 import io.highwater.benchmark.network.Results;
 import io.highwater.benchmark.nodes.ClusterPlan;
 import io.highwater.benchmark.nodes.Product;
-import io.highwater.benchmark.nodes.S3Server;
 import io.highwater.benchmark.nodes.Workspace;
 import io.highwater.benchmark.report.FigureRow;
 import io.highwater.benchmark.report.FigureTable;
 import io.highwater.benchmark.report.PerformancePage;
+import io.highwater.harness.S3Process;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -98,7 +98,7 @@ public final class BenchmarkMain {
         System.setProperty("benchmark.logs", logs.toString()); // for logback.xml
         progress.print("logs in " + logs);
         for (Section section : options.sections()) {
-            if (options.sections().size() > 1 && section.store() == ClusterPlan.Store.S3 && !S3Server.isInstalled()) {
+            if (options.sections().size() > 1 && section.store() == ClusterPlan.Store.S3 && !S3Process.isInstalled()) {
                 progress.print(section.name() + ": left out, because SeaweedFS's program weed is not on the PATH");
                 continue;
             }

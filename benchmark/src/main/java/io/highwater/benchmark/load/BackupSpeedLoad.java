@@ -4,6 +4,7 @@ import io.highwater.benchmark.measure.ProcFiles;
 import io.highwater.benchmark.measure.Turn;
 import io.highwater.benchmark.nodes.MeasuredCluster;
 import io.highwater.benchmark.nodes.MeasuredNode;
+import io.highwater.harness.ChildProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -131,7 +132,7 @@ public final class BackupSpeedLoad implements MeasuredLoad {
         return seconds;
     }
 
-    private void noteMemoryOfRestore(Process restore) {
+    private void noteMemoryOfRestore(ChildProcess restore) {
         try {
             restorePeakBytes = Math.max(restorePeakBytes, ProcFiles.anonymousBytes(restore.pid()));
         } catch (IOException ended) {

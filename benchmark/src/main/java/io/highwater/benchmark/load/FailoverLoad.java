@@ -78,7 +78,7 @@ public final class FailoverLoad implements MeasuredLoad {
             switch (outage) {
                 case KILL -> node.kill();
                 case CLEAN_STOP -> node.stop();
-                case FREEZE -> node.signal("STOP");
+                case FREEZE -> node.pause();
                 case HUNG_DISK -> {
                     cluster.diskOf(node).freeze();
                     Thread.sleep(HANG_MS); // the length of the fault
@@ -100,7 +100,7 @@ public final class FailoverLoad implements MeasuredLoad {
 
     private void restore(MeasuredNode node) throws Exception {
         if (outage == Outage.FREEZE) {
-            node.signal("CONT");
+            node.resume();
         } else if (outage != Outage.HUNG_DISK) {
             node.start();
         }

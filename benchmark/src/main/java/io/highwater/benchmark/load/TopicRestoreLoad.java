@@ -5,6 +5,7 @@ import io.highwater.benchmark.measure.Turn;
 import io.highwater.benchmark.nodes.MeasuredCluster;
 import io.highwater.benchmark.nodes.MeasuredNode;
 import io.highwater.benchmark.nodes.MeasuredTopic;
+import io.highwater.harness.ChildProcess;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -76,7 +77,7 @@ public final class TopicRestoreLoad implements MeasuredLoad {
         return writer.sent() * CountingWriter.KIB / MIB / seconds;
     }
 
-    private void noteMemory(Process restore) {
+    private void noteMemory(ChildProcess restore) {
         try {
             peakBytes = Math.max(peakBytes, ProcFiles.anonymousBytes(restore.pid()));
         } catch (IOException ended) {

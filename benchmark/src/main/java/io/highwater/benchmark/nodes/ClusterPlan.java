@@ -1,5 +1,6 @@
 package io.highwater.benchmark.nodes;
 
+import io.highwater.harness.S3Process;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -65,7 +66,7 @@ public record ClusterPlan(
     /** Otherwise the load could go to a broker that is not ours. */
     void checkPortsAreFree() throws IOException {
         int end = port(nodes + 1)
-                + (store == Store.S3 ? S3Server.PORTS : 0)
+                + (store == Store.S3 ? S3Process.PORTS : 0)
                 + (listeners == Listeners.FLEET ? FleetListeners.PORTS : 0);
         for (int port = firstPort; port < end; port++) {
             try (ServerSocket socket = new ServerSocket()) {

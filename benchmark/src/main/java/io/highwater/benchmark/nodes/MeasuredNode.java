@@ -1,5 +1,6 @@
 package io.highwater.benchmark.nodes;
 
+import io.highwater.harness.ChildProcess;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -11,7 +12,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class MeasuredNode {
     /** Is called every 10 ms while a command runs. */
     public interface Meanwhile {
-        void run(Process command) throws Exception;
+        void run(ChildProcess command) throws Exception;
     }
 
     private static final Duration MAX_TIMED = Duration.ofMinutes(20);
@@ -34,7 +34,7 @@ public final class MeasuredNode {
     private final int port;
 
     /** Null while the node is not meant to run. */
-    private @Nullable Process process;
+    private @Nullable ChildProcess process;
 
     MeasuredNode(Workspace workspace, Product product, Path data, Path log, int port) {
         this.workspace = workspace;
@@ -60,7 +60,7 @@ public final class MeasuredNode {
     public synchronized void start() throws IOException {
         Thread owner = Thread.currentThread();
         process = workspace.start(withSettings(product.start()), log);
-        var unused = process.onExit().thenRun(() -> interruptIfCrashed(owner));
+        process.onExit(() -> interruptIfCrashed(owner));
     }
 
     public void awaitListening() throws Exception {
@@ -83,22 +83,20 @@ public final class MeasuredNode {
     }
 
     public void kill() {
-        release().ifPresent(Workspace::kill);
+        release().ifPresent(ChildProcess::kill);
     }
 
     /** Sends SIGTERM, and waits for the end. */
-    public void stop() throws Exception {
-        Process stopping = release().orElseThrow();
-        try {
-            stopping.destroy();
-            Poll.until(product.name() + " to stop", () -> !stopping.isAlive());
-        } finally {
-            Workspace.kill(stopping);
-        }
+    public void stop() {
+        release().orElseThrow().stop();
     }
 
-    public void signal(String name) throws Exception {
-        workspace.run(List.of("bash", "-c", "kill -" + name + " " + pid()), log);
+    public void pause() {
+        started().pause();
+    }
+
+    public void resume() {
+        started().resume();
     }
 
     /** Writes the segments of a partition to the disk, and removes them, and nothing else, from the page cache. */
@@ -124,15 +122,15 @@ public final class MeasuredNode {
     /** The same for one that may take minutes. Returns its seconds. */
     public double time(List<String> command, Meanwhile meanwhile) throws Exception {
         long startNanos = System.nanoTime();
-        Process timed = workspace.start(command, log);
-        while (!timed.waitFor(10, TimeUnit.MILLISECONDS)) {
+        ChildProcess timed = workspace.start(command, log);
+        while (!timed.endsWithin(Duration.ofMillis(10))) {
             if (System.nanoTime() - startNanos > MAX_TIMED.toNanos()) {
                 throw new IOException(command + " took over " + MAX_TIMED.toMinutes() + " minutes (see " + log + ")");
             }
             meanwhile.run(timed);
         }
-        if (timed.exitValue() != 0) {
-            throw new IOException(command + " exited with " + timed.exitValue() + " (see " + log + ")");
+        if (timed.awaitExitCode() != 0) {
+            throw new IOException(command + " exited with " + timed.awaitExitCode() + " (see " + log + ")");
         }
         return (System.nanoTime() - startNanos) / 1e9;
     }
@@ -194,8 +192,8 @@ public final class MeasuredNode {
         return process != null;
     }
 
-    public synchronized long pid() {
-        return Objects.requireNonNull(process, "the node is stopped").pid();
+    public long pid() {
+        return started().pid();
     }
 
     public Path data() {
@@ -204,9 +202,9 @@ public final class MeasuredNode {
 
     /** Says how the node ended, if it did so by itself. */
     synchronized Optional<String> crash() {
-        return process == null || process.isAlive()
+        return process == null || process.isRunning()
                 ? Optional.empty()
-                : Optional.of(product.name() + " exited with " + process.exitValue() + " (see " + log + ")");
+                : Optional.of(product.name() + " exited with " + process.awaitExitCode() + " (see " + log + ")");
     }
 
     private synchronized void interruptIfCrashed(Thread owner) {
@@ -215,8 +213,12 @@ public final class MeasuredNode {
         }
     }
 
-    private synchronized Optional<Process> release() {
-        Optional<Process> released = Optional.ofNullable(process);
+    private synchronized ChildProcess started() {
+        return Objects.requireNonNull(process, "the node is stopped");
+    }
+
+    private synchronized Optional<ChildProcess> release() {
+        Optional<ChildProcess> released = Optional.ofNullable(process);
         process = null;
         return released;
     }

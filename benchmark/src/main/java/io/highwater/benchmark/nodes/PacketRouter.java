@@ -1,5 +1,6 @@
 package io.highwater.benchmark.nodes;
 
+import io.highwater.harness.ChildProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -72,9 +73,9 @@ public final class PacketRouter {
         List<String> command = new ArrayList<>(enter(ROUTER));
         command.addAll(DelayLine.command(roundTripMs / 2));
         Path log = workspace.log("delay");
-        Process line = workspace.start(command, log);
+        ChildProcess line = workspace.start(command, log);
         Poll.until("the device " + DelayLine.DEVICE, () -> {
-            if (!line.isAlive()) {
+            if (!line.isRunning()) {
                 throw new IOException("cannot delay packets (see " + log + ")");
             }
             return run(ROUTER, "ip -brief link").stream().anyMatch(link -> link.startsWith(DelayLine.DEVICE));

@@ -1,13 +1,14 @@
 package io.highwater.benchmark.nodes;
 
 import io.highwater.benchmark.measure.ProcFiles;
+import io.highwater.harness.ChildProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
@@ -19,9 +20,11 @@ public final class Workspace implements AutoCloseable {
     /** For six brokers and the client. */
     private static final long PROCESS_BYTES = 6L << 30;
 
+    private static final Duration MAX_WAIT = Duration.ofSeconds(Poll.MAX_SECONDS);
+
     private final Path data;
     private final Path logs;
-    private final List<Process> processes = new ArrayList<>();
+    private final List<ChildProcess> processes = new ArrayList<>();
     private final List<Runnable> beforeClose = new ArrayList<>();
     private boolean closed;
 
@@ -54,8 +57,13 @@ public final class Workspace implements AutoCloseable {
         return logs.resolve(name + ".log");
     }
 
-    synchronized void beforeClose(Runnable step) {
+    /** If it is closed already, the step runs at once. */
+    synchronized void beforeClose(Runnable step) throws IOException {
         beforeClose.add(step);
+        if (closed) {
+            step.run();
+        }
+        checkOpen();
     }
 
     synchronized Path newDirectory() throws IOException {
@@ -64,23 +72,18 @@ public final class Workspace implements AutoCloseable {
     }
 
     /** Starts a program with the Java of this process, and appends its output to the log. */
-    synchronized Process start(List<String> command, Path log) throws IOException {
+    synchronized ChildProcess start(List<String> command, Path log) throws IOException {
         checkOpen();
-        ProcessBuilder builder = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
-        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
-        Process process = builder.start();
+        ChildProcess process = ChildProcess.start(new ProcessBuilder(command), log, MAX_WAIT);
         processes.add(process);
         return process;
     }
 
     /** Runs a program, which must succeed. */
-    void run(List<String> command, Path log) throws Exception {
-        Process process = start(command, log);
-        Poll.until(command.get(0) + " to end (see " + log + ")", () -> !process.isAlive());
-        if (process.exitValue() != 0) {
-            throw new IOException(command.get(0) + " exited with " + process.exitValue() + " (see " + log + ")");
+    void run(List<String> command, Path log) throws IOException {
+        int exitCode = start(command, log).awaitExitCode();
+        if (exitCode != 0) {
+            throw new IOException(command.get(0) + " exited with " + exitCode + " (see " + log + ")");
         }
     }
 
@@ -92,7 +95,7 @@ public final class Workspace implements AutoCloseable {
     public synchronized void close() {
         closed = true;
         beforeClose.forEach(Runnable::run);
-        processes.forEach(Workspace::kill);
+        processes.forEach(ChildProcess::kill);
         delete(data);
     }
 
@@ -101,15 +104,6 @@ public final class Workspace implements AutoCloseable {
             Utils.delete(directory.toFile());
         } catch (IOException e) {
             throw new UncheckedIOException("cannot delete " + directory, e);
-        }
-    }
-
-    static void kill(Process process) {
-        if (process.isAlive()) {
-            List<ProcessHandle> children = process.descendants().toList();
-            process.destroyForcibly();
-            children.forEach(ProcessHandle::destroyForcibly);
-            process.onExit().orTimeout(Poll.MAX_SECONDS, TimeUnit.SECONDS).join();
         }
     }
 

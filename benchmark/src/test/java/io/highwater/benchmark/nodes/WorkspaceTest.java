@@ -3,6 +3,7 @@ package io.highwater.benchmark.nodes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.highwater.harness.ChildProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,11 +16,11 @@ class WorkspaceTest {
     void closingLeavesOnlyTheLogs(@TempDir Path data, @TempDir Path logs) throws IOException {
         Workspace workspace = new Workspace(data, logs);
         Files.writeString(workspace.newDirectory().resolve("segment"), "records");
-        Process process = workspace.start(List.of("cat"), workspace.log("node"));
+        ChildProcess process = workspace.start(List.of("cat"), workspace.log("node"));
 
         workspace.close();
 
-        assertThat(process.isAlive()).isFalse();
+        assertThat(process.isRunning()).isFalse();
         assertThat(data).isEmptyDirectory();
         assertThat(workspace.log("node")).exists();
         assertThatThrownBy(() -> workspace.start(List.of("cat"), workspace.log("late")))

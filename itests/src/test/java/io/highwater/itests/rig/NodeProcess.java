@@ -5,16 +5,16 @@ import static java.nio.file.StandardOpenOption.APPEND;
 import static org.awaitility.Awaitility.await;
 
 import io.highwater.broker.boot.HighwaterMain;
+import io.highwater.harness.ChildProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.awaitility.core.ConditionTimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * The process runs in the node's directory, which has its settings, its output and its data.
  */
 public final class NodeProcess implements AutoCloseable {
-    private static final int TIMEOUT_SECONDS = 90;
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     private final int id;
     private final Path directory;
@@ -32,7 +32,7 @@ public final class NodeProcess implements AutoCloseable {
     private final List<String> javaOptions;
     private Program program = Program.HIGHWATER;
     private String classPath = program.classPath();
-    private @Nullable Process process;
+    private @Nullable ChildProcess process;
     private int consoleBytesAtStart;
 
     /** Begins with no settings. The first of the ports is for clients. */
@@ -149,31 +149,26 @@ public final class NodeProcess implements AutoCloseable {
 
     /** SIGTERM: a controlled shutdown. */
     public void stop() {
-        running().destroy();
-        awaitExitCode();
+        withConsole(running()::stop);
     }
 
     /** SIGKILL. Like the other signals, it fails if the node has ended by itself. */
     public void kill() {
-        running().destroyForcibly();
-        awaitExitCode();
+        withConsole(running()::kill);
     }
 
     /** SIGSTOP. */
     public void pause() {
-        signal("STOP");
-        await("all threads of node " + id + " have stopped")
-                .dontCatchUncaughtExceptions()
-                .until(this::isPaused);
+        withConsole(running()::pause);
     }
 
     /** SIGCONT. */
     public void resume() {
-        signal("CONT");
+        withConsole(running()::resume);
     }
 
     public boolean isRunning() {
-        return process != null && process.isAlive();
+        return process != null && process.isRunning();
     }
 
     public long pid() {
@@ -181,7 +176,11 @@ public final class NodeProcess implements AutoCloseable {
     }
 
     public int awaitExitCode() {
-        return exitCode(Objects.requireNonNull(process));
+        ChildProcess ending = Objects.requireNonNull(process);
+        if (!ending.endsWithin(TIMEOUT)) {
+            throw failure("does not end");
+        }
+        return ending.awaitExitCode();
     }
 
     /** The output of all its starts. */
@@ -196,7 +195,7 @@ public final class NodeProcess implements AutoCloseable {
     @Override
     public void close() {
         if (process != null) {
-            exitCode(process.destroyForcibly());
+            withConsole(process::kill);
         }
     }
 
@@ -208,61 +207,25 @@ public final class NodeProcess implements AutoCloseable {
         command.addAll(List.of(options));
         consoleBytesAtStart = (int) consoleFile().toFile().length();
         try {
-            process = new ProcessBuilder(command)
-                    .directory(directory.toFile())
-                    .redirectErrorStream(true)
-                    .redirectOutput(
-                            ProcessBuilder.Redirect.appendTo(consoleFile().toFile()))
-                    .start();
+            process = ChildProcess.start(
+                    new ProcessBuilder(command).directory(directory.toFile()), consoleFile(), TIMEOUT);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private void signal(String name) {
-        try {
-            if (exitCode(new ProcessBuilder("sh", "-c", "kill -" + name + " " + pid()).start()) != 0) {
-                throw failure("did not get SIG" + name);
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    /** The signal takes effect only when a thread runs next, and one may be in the middle of renaming a file. */
-    private boolean isPaused() {
-        Path threads =
-                Path.of("/proc", Long.toString(Objects.requireNonNull(process).pid()), "task");
-        if (!Files.exists(threads)) {
-            return true; // not Linux, or it has ended
-        }
-        try (Stream<Path> all = Files.list(threads)) {
-            for (Path thread : all.toList()) {
-                if (!Files.readString(thread.resolve("status")).matches("(?s).*State:\\s+[TZ].*")) {
-                    return false;
-                }
-            }
-            return true;
-        } catch (IOException threadHasEnded) {
-            return false;
-        }
-    }
-
-    private Process running() {
-        if (process == null || !process.isAlive()) {
+    private ChildProcess running() {
+        if (process == null || !process.isRunning()) {
             throw failure("is not running");
         }
         return process;
     }
 
-    private int exitCode(Process ending) {
+    private void withConsole(Runnable action) {
         try {
-            if (!ending.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-                throw failure("does not end");
-            }
-            return ending.exitValue();
-        } catch (InterruptedException e) {
-            throw new AssertionError("interrupted", e);
+            action.run();
+        } catch (IllegalStateException e) {
+            throw new AssertionError("node " + id + ":\n" + console(), e);
         }
     }
 

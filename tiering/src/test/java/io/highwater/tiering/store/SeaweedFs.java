@@ -2,21 +2,19 @@ package io.highwater.tiering.store;
 
 import static org.awaitility.Awaitility.await;
 
+import io.highwater.harness.ChildProcess;
+import io.highwater.harness.S3Process;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import org.awaitility.core.ConditionTimeoutException;
-import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
@@ -43,7 +41,10 @@ public final class SeaweedFs implements AutoCloseable {
     /** For the JVM of a broker in another process. This JVM gets it by loading this class. */
     public static final String JVM_OPTION = "-Daws.disableEc2Metadata=true";
 
-    private static final List<String> SERVERS = List.of("s3", "master", "volume", "filer");
+    private static final String USERS = """
+            {"identities": [{"name": "test", "actions": ["Admin", "Read", "Write", "List"],
+              "credentials": [{"accessKey": "%s", "secretKey": "%s"}]}]}
+            """.formatted(KEY_ID, SECRET_KEY);
     private static final Duration MAX_WAIT = Duration.ofMinutes(2);
 
     static {
@@ -53,14 +54,12 @@ public final class SeaweedFs implements AutoCloseable {
     }
 
     private final Path directory;
-    private final int firstPort;
+    private final S3Process process = new S3Process(findFreePorts(S3Process.PORTS));
     private final S3Client client;
-    private final Thread killAtExit = new Thread(this::kill);
-    private volatile @Nullable Process process;
+    private final Thread killAtExit = new Thread(process::kill);
 
     private SeaweedFs(Path directory) {
         this.directory = directory;
-        firstPort = findFreePorts(2 * SERVERS.size());
         client = S3Client.builder()
                 .httpClientBuilder(UrlConnectionHttpClient.builder())
                 .credentialsProvider(StaticCredentialsProvider.create(AwsBasicCredentials.create(KEY_ID, SECRET_KEY)))
@@ -74,11 +73,6 @@ public final class SeaweedFs implements AutoCloseable {
 
     /** Returns when the bucket takes objects. The server's files and its log go into the directory. */
     public static SeaweedFs startIn(Path directory) throws IOException {
-        Files.createDirectories(directory.resolve("data"));
-        Files.writeString(directory.resolve("s3.json"), """
-                {"identities": [{"name": "test", "actions": ["Admin", "Read", "Write", "List"],
-                  "credentials": [{"accessKey": "%s", "secretKey": "%s"}]}]}
-                """.formatted(KEY_ID, SECRET_KEY));
         SeaweedFs server = new SeaweedFs(directory);
         Runtime.getRuntime().addShutdownHook(server.killAtExit);
         try {
@@ -91,7 +85,7 @@ public final class SeaweedFs implements AutoCloseable {
     }
 
     public URI endpoint() {
-        return URI.create("http://127.0.0.1:" + firstPort);
+        return process.endpoint();
     }
 
     /** The settings of a broker that keeps its segments under the prefix. */
@@ -118,37 +112,22 @@ public final class SeaweedFs implements AutoCloseable {
     /** Starts a stopped server, and returns when it takes objects. */
     public void start() throws IOException {
         Path log = directory.resolve("weed.log");
-        Process started;
-        try {
-            started = new ProcessBuilder(command())
-                    .directory(directory.toFile())
-                    .redirectErrorStream(true)
-                    .redirectOutput(log.toFile())
-                    .start();
-        } catch (IOException e) {
-            throw new IOException("weed must be on the PATH: micromamba create -p DIR -c conda-forge seaweedfs", e);
-        }
-        process = started;
+        ChildProcess started = process.start(directory, USERS, log);
         try {
             await().atMost(MAX_WAIT)
                     .ignoreExceptionsInstanceOf(SdkException.class)
-                    .until(() -> !started.isAlive() || takesObjects());
+                    .until(() -> !started.isRunning() || takesObjects());
         } catch (ConditionTimeoutException e) {
             throw new IOException("SeaweedFS does not start:\n" + Files.readString(log), e);
         }
-        if (!started.isAlive()) {
+        if (!started.isRunning()) {
             throw new IOException("SeaweedFS has ended:\n" + Files.readString(log));
         }
     }
 
     /** Kills the server, as in an outage. What it has confirmed is in the page cache, and stays. */
     public void stop() {
-        Process running = process;
-        kill();
-        if (running != null) {
-            running.onExit().orTimeout(MAX_WAIT.toSeconds(), TimeUnit.SECONDS).join();
-            removeSockets();
-        }
+        process.kill();
     }
 
     @Override
@@ -156,49 +135,6 @@ public final class SeaweedFs implements AutoCloseable {
         stop();
         client.close();
         Runtime.getRuntime().removeShutdownHook(killAtExit);
-    }
-
-    private void kill() {
-        Process running = process;
-        if (running != null) {
-            running.destroyForcibly();
-        }
-    }
-
-    /** It makes Unix sockets in /tmp, named after its ports. */
-    private void removeSockets() {
-        int port = firstPort;
-        try {
-            for (String server : SERVERS) {
-                Files.deleteIfExists(Path.of("/tmp/seaweedfs-" + server + "-" + port++ + ".sock"));
-                Files.deleteIfExists(Path.of("/tmp/seaweedfs-" + server + "-grpc-" + port++ + ".sock"));
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    /** Its default address is not loopback, and by default it reports to its makers. */
-    private List<String> command() {
-        List<String> command = new ArrayList<>(List.of(
-                "weed",
-                "server",
-                "-dir=data",
-                "-ip=127.0.0.1",
-                "-ip.bind=127.0.0.1",
-                "-master.telemetry=false",
-                "-master.peers=none",
-                "-master.volumeSizeLimitMB=1024",
-                "-volume.max=100",
-                "-s3",
-                "-s3.port.iceberg=0",
-                "-s3.config=s3.json"));
-        int port = firstPort;
-        for (String server : SERVERS) {
-            command.add("-" + server + ".port=" + port++);
-            command.add("-" + server + ".port.grpc=" + port++);
-        }
-        return command;
     }
 
     private boolean takesObjects() {
