@@ -19,12 +19,13 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage: [upgrade, takeover, older-kafka, applications, foreign, measure, soak, lifecycle, fuzz, mutation, coverage]
+        stage: [older-backups, all-samples, all-packages, sweeps, mutation, older-kafka, applications, takeover, upgrade,
+                foreign, coverage, measure, fuzz, soak, lifecycle]
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
       - uses: actions/checkout@v7
         with:
           persist-credentials: false
-          fetch-depth: 0 # the upgrade builds the last release
+          fetch-depth: 0 # two stages build an older release
       - uses: ./.github/actions/set-up
       - run: .ci/run ${{ matrix.stage }}

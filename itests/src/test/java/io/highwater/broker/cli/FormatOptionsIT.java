@@ -105,7 +105,7 @@ class FormatOptionsIT {
         "doctor, server.properties, unix:gid"
     })
     void rootIsWarnedOnlyIfTheFilesShowAnotherUser(String command, String path, String owner) throws IOException {
-        assumeTrue(System.getProperty("user.name").equals("root"));
+        assumeTrue(System.getProperty("user.name").equals("root"), "only root gets this warning");
         assertThat(run("doctor", "--set node.id=1").out()).doesNotContain("you are root");
 
         Files.setAttribute(directory.resolve(path), owner, 12_345);

@@ -1,0 +1,145 @@
+# shellcheck shell=bash
+# Installs the programs that the stages of .ci/run need: from Debian, or into the folder `scratch`.
+: "${scratch:?}"
+updated=
+
+has() {
+    command -v "$1" > /dev/null
+}
+
+apt_get() {
+    local as_root=()
+    [ "$(id -u)" = 0 ] || as_root=(sudo)
+    "${as_root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get -qq -o DPkg::Lock::Timeout=300 "$@"
+}
+
+# Installs those of these programs that are missing.
+need() {
+    local packages=() program
+    for program in "$@"; do
+        if ! PATH=$PATH:/usr/sbin has "$program"; then
+            case $program in
+                gpg) packages+=(gnupg) ;;
+                ip) packages+=(iproute2) ;;
+                kadmin.local) packages+=(krb5-kdc krb5-admin-server) ;;
+                *) packages+=("$program") ;;
+            esac
+        fi
+    done
+    if [ ${#packages[@]} != 0 ]; then
+        update_packages "${packages[*]}"
+        apt_get install --no-install-recommends "${packages[@]}"
+    fi
+}
+
+update_packages() { # WHAT IS MISSING
+    if ! has apt-get; then
+        echo "Install $1: there is no apt-get to do it." >&2
+        return 1
+    fi
+    [ -n "$updated" ] || apt_get update
+    updated=yes
+}
+
+# An installation would also start it as a service.
+unpack_prometheus() {
+    local package
+    if has prometheus && has promtool; then
+        return
+    fi
+    update_packages 'prometheus and promtool'
+    for package in prometheus promtool; do
+        # Before Debian 13, the first package has both programs.
+        if [ ! -x "$scratch/usr/bin/$package" ]; then
+            (cd "$scratch" && apt-get -qq download "$package" && dpkg-deb -x "$package"_*.deb .)
+        fi
+    done
+    PATH=$scratch/usr/bin:$PATH
+}
+
+# For what Debian lacks, or has only in old versions.
+from_conda_forge() { # NAME PACKAGE...
+    local prefix=$scratch/$1
+    shift
+    if ! has micromamba; then
+        echo "Install $*, or put micromamba on the PATH, which gets that from conda-forge." >&2
+        return 1
+    fi
+    micromamba create -qy -p "$prefix" -c conda-forge "$@"
+    PATH=$prefix/bin:$PATH
+}
+
+# The S3 server of the long tests.
+install_seaweedfs() {
+    has weed || from_conda_forge seaweedfs seaweedfs
+}
+
+install_python() {
+    if ! { has pytest && has ruff && has mypy && python3 -c 'import confluent_kafka' 2> /dev/null; }; then
+        from_conda_forge python python=3.12 pytest python-confluent-kafka ruff mypy
+    fi
+}
+
+# Debian's is older than 2.6.1, and sends a wrong nonce with SCRAM.
+install_librdkafka() {
+    local PATH=$PATH prefix
+    if [ -z "${NEW_LIBRDKAFKA:-}" ]; then
+        prefix=$scratch/python
+        [ -d "$prefix" ] || { prefix=$scratch/librdkafka; from_conda_forge librdkafka librdkafka; }
+        export NEW_LIBRDKAFKA=$prefix/lib/librdkafka.so.1
+    fi
+}
+
+install_kafkajs() {
+    need npm
+    (cd samples/node && npm ci --no-audit --no-fund --silent)
+}
+
+# Stays off the PATH, because all else runs on the JDK that is there.
+install_java_25() {
+    local PATH=$PATH
+    if [ -z "${JAVA25_HOME:-}" ]; then
+        from_conda_forge java openjdk=25
+        export JAVA25_HOME=$scratch/java/lib/jvm
+    fi
+}
+
+# An installation of the registry would also start it as a service.
+install_registry_and_helm() {
+    if ! has docker-registry; then
+        update_packages docker-registry
+        (cd "$scratch" && apt-get -qq download docker-registry && dpkg-deb -x docker-registry_*.deb .)
+        PATH=$PATH:$scratch/usr/bin
+    fi
+    has helm || from_conda_forge helm kubernetes-helm
+}
+
+# Gradle runs on the JDK of the PATH, not on the one that its package brings.
+install_gradle() {
+    local PATH=$PATH
+    has gradle || from_conda_forge gradle gradle
+    GRADLE=$(command -v gradle)
+    export GRADLE
+}
+
+install_kubernetes() {
+    has kube-apiserver || from_conda_forge kubernetes kubernetes-server kubernetes-client etcd
+}
+
+install_for() { # STAGE
+    case $1 in
+        lint) need shellcheck npm; install_python ;;
+        long | soak | sweeps)
+            need kcat jq openssl ip kadmin.local
+            unpack_prometheus; install_seaweedfs; install_python; install_librdkafka; install_kafkajs
+            ;;
+        browser) need chromium ;;
+        samples) need kcat curl npm; install_python ;;
+        release) need kcat jq openssl ip npm skopeo gpg curl zip unzip; install_registry_and_helm ;;
+        upgrade | takeover | measure) need kcat openssl ;;
+        foreign) need kcat jq curl npm; install_java_25 ;;
+        java-25) install_java_25 ;;
+        all-samples) install_gradle ;;
+        all-packages) install_for release; need debootstrap; unpack_prometheus; install_kubernetes ;;
+    esac
+}
