@@ -31,6 +31,23 @@ public final class MixedCluster extends ProcessCluster {
 
     /** Starts the brokers and returns when all are unfenced. */
     public MixedCluster(Path directory, List<Program> programs, String... moreSettings) {
+        this(directory, programs, List.of(moreSettings));
+        start();
+    }
+
+    /** Starts only Kafka's nodes, none of which may be the controller, and does not wait for them. */
+    public static MixedCluster withOnlyKafkaStarted(Path directory, List<Program> programs, String... moreSettings) {
+        MixedCluster cluster = new MixedCluster(directory, programs, List.of(moreSettings));
+        for (NodeProcess node : cluster.nodes()) {
+            if (node.program() == Program.KAFKA) {
+                node.formatAsBroker();
+                node.start();
+            }
+        }
+        return cluster;
+    }
+
+    private MixedCluster(Path directory, List<Program> programs, List<String> moreSettings) {
         super(in(directory)
                 .nodes(programs, 1)
                 .dynamicQuorum(true)
@@ -52,8 +69,7 @@ public final class MixedCluster extends ProcessCluster {
                         "initial.broker.registration.timeout.ms=" + TIMEOUT.toMillis(),
                         "replica.high.watermark.checkpoint.interval.ms=200",
                         "highwater.cluster.id=" + CLUSTER_ID)
-                .settings(moreSettings));
-        start();
+                .settings(moreSettings.toArray(String[]::new)));
     }
 
     /** Creates a topic with one partition; its first replica is the leader. */
