@@ -22,7 +22,7 @@ class KeyedArraysTest {
     @ValueSource(strings = {"%d", "t%d", "topic-%05d", "tenant-%d.orders"})
     void aHundredThousandOrdinaryNamesPass(String pattern) {
         for (int count : List.of(1_000, 10_000, 30_000, 100_000)) {
-            assertThatCode(() -> check(topics(count, i -> String.format(Locale.ROOT, pattern, i), 0)))
+            assertThatCode(() -> check(topics(count, i -> String.format(Locale.US, pattern, i), 0)))
                     .doesNotThrowAnyException();
         }
     }

@@ -2,7 +2,7 @@ package io.highwater.wire.frame;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowableOfType;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.highwater.wire.api.ApiSupport;
 import io.highwater.wire.api.ListenerRole;
@@ -17,6 +17,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
@@ -96,7 +97,11 @@ class RequestReaderTest {
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(longs = {11, 12, 13})
     void garbageIsRefusedAsMalformed(long seed) {
-        Random random = new Random(seed);
+        // Each exception records its stack, and JUnit's is so deep that this would take most of the time.
+        CompletableFuture.runAsync(() -> readGarbage(new Random(seed))).join();
+    }
+
+    private void readGarbage(Random random) {
         List<ApiAndVersion> all = brokerVersions();
         for (int i = 0; i < 20_000; i++) {
             ApiAndVersion each = all.get(random.nextInt(all.size()));
@@ -279,7 +284,7 @@ class RequestReaderTest {
     }
 
     private static Reason refusal(RequestReader reader, ByteBuf frame) {
-        return catchThrowableOfType(FrameException.class, () -> reader.read(frame, RequestRoom.ANY))
+        return assertThrows(FrameException.class, () -> reader.read(frame, RequestRoom.ANY))
                 .reason();
     }
 
