@@ -37,7 +37,7 @@ class DamageSweepTest {
     private static final List<Integer> BYTES =
             List.of(0, 3, 5, 8, 10, 11, 12, 13, 16, 17, 22, 26, 34, 42, 50, 52, 56, 60, 90);
 
-    /** Of so many faults, one is tried unless all tests run. */
+    /** Of so many faults, the default test tries one, and the long test the others. */
     private static final int SAMPLE = 5;
 
     @TempDir(factory = InMemory.class)
@@ -67,25 +67,30 @@ class DamageSweepTest {
     @ParameterizedTest(name = "{0}, compacted: {1}, clean: {2}")
     @MethodSource("sweeps")
     void noGoodBatchIsLostOrSkipped(String kind, boolean compacted, boolean clean, Faults source) throws IOException {
-        sweep(kind, compacted, clean, source, SAMPLE);
+        sweep(kind, compacted, clean, source, true);
     }
 
     @Tag("long")
     @ParameterizedTest(name = "{0}, compacted: {1}, clean: {2}")
     @MethodSource("sweeps")
-    void theSameWithEveryFault(String kind, boolean compacted, boolean clean, Faults source) throws IOException {
-        sweep(kind, compacted, clean, source, 1);
+    void theSameWithAllOtherFaults(String kind, boolean compacted, boolean clean, Faults source) throws IOException {
+        sweep(kind, compacted, clean, source, false);
     }
 
-    private void sweep(String kind, boolean compacted, boolean clean, Faults source, int step) throws IOException {
+    private void sweep(String kind, boolean compacted, boolean clean, Faults source, boolean isSample)
+            throws IOException {
         StoppedLog original = StoppedLog.write(temporary.resolve("original"), compacted, clean);
         assertThat(original.verify()).isEmpty();
         Map<String, Fault> faults = new LinkedHashMap<>();
         source.addTo(faults, original);
         List<String> failures = new ArrayList<>();
         List<Map.Entry<String, Fault>> all = List.copyOf(faults.entrySet());
-        for (int i = (compacted ? 2 : 0) + (clean ? 1 : 0); i < all.size() + 3; i += step) {
-            Map.Entry<String, Fault> fault = all.get(i % all.size());
+        int sampled = (compacted ? 2 : 0) + (clean ? 1 : 0);
+        for (int i = 0; i < all.size(); i++) {
+            if ((i % SAMPLE == sampled) != isSample) {
+                continue;
+            }
+            Map.Entry<String, Fault> fault = all.get(i);
             StoppedLog stopped = original.copyTo(temporary.resolve("copy"));
             fault.getValue().applyTo(stopped);
             try {
