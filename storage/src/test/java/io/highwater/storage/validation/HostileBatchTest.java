@@ -10,7 +10,6 @@ import io.highwater.storage.log.ValidatedRecords;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Map;
@@ -283,39 +282,37 @@ class HostileBatchTest {
 
     /** A batch with this number of records and these bytes as their compressed form. */
     private static MemoryRecords compressed(CompressionType codec, int count, byte[] body) {
+        return sealed(codec, count, frame(codec, body));
+    }
+
+    /** Each record has two frames. That of the zeros is always the same, so it is compressed only once. */
+    private static MemoryRecords bomb(CompressionType codec, int count, int bodyBytes, byte[] head) throws IOException {
+        byte[] valueLength = varint(bodyBytes - head.length - 5); // five bytes for the two varints that follow
+        byte[] zeros = frame(codec, new byte[bodyBytes - head.length - valueLength.length]);
+        ByteArrayOutputStream body = new ByteArrayOutputStream();
+        for (int i = 0; i < count; i++) {
+            head[2] = (byte) (i << 1);
+            body.write(frame(codec, varint(bodyBytes), head, valueLength));
+            body.write(zeros);
+        }
+        return sealed(codec, count, body.toByteArray());
+    }
+
+    private static byte[] frame(CompressionType codec, byte[]... parts) {
         ByteBufferOutputStream output = new ByteBufferOutputStream(1024);
         try (OutputStream compressor =
                 Compression.of(codec).build().wrapForOutput(output, RecordBatch.MAGIC_VALUE_V2)) {
-            compressor.write(body);
+            for (byte[] part : parts) {
+                compressor.write(part);
+            }
         } catch (IOException e) {
             throw new IllegalStateException("in memory", e);
         }
-        return sealed(codec, count, output.buffer().flip());
+        return Utils.toArray(output.buffer().flip());
     }
 
-    private static MemoryRecords bomb(CompressionType codec, int count, int bodyBytes, byte[] head) throws IOException {
-        ByteBufferOutputStream output = new ByteBufferOutputStream(1 << 20);
-        byte[] zeros = new byte[1 << 16];
-        try (OutputStream compressor =
-                Compression.of(codec).build().wrapForOutput(output, RecordBatch.MAGIC_VALUE_V2)) {
-            for (int i = 0; i < count; i++) {
-                head[2] = (byte) (i << 1);
-                byte[] valueLength = varint(bodyBytes - head.length - 5); // five bytes for the two varints that follow
-                compressor.write(varint(bodyBytes));
-                compressor.write(head);
-                compressor.write(valueLength);
-                for (int left = bodyBytes - head.length - valueLength.length; left > 0; left -= zeros.length) {
-                    compressor.write(zeros, 0, Math.min(left, zeros.length));
-                }
-            }
-        }
-        return sealed(codec, count, output.buffer().flip());
-    }
-
-    private static MemoryRecords sealed(CompressionType codec, int count, ByteBuffer body) {
-        byte[] bytes = new byte[body.remaining()];
-        body.get(bytes);
-        return TamperedBatch.withBody(HEADER, bytes)
+    private static MemoryRecords sealed(CompressionType codec, int count, byte[] body) {
+        return TamperedBatch.withBody(HEADER, body)
                 .setShort(TamperedBatch.ATTRIBUTES_AT, codec.id)
                 .setInt(TamperedBatch.COUNT_AT, count)
                 .setInt(TamperedBatch.LAST_OFFSET_DELTA_AT, count - 1)

@@ -12,9 +12,11 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.header.Header;
@@ -41,6 +43,9 @@ class WholeOrStreamedTest extends ValidatorFixture {
         40, 255, 256, 600, 1024, 1025, 16_384, 50_000, 65_535, 65_536, 65_537, 131_071, 131_072, 131_073, 200_000
     };
 
+    /** By size and kind; all framings share them. */
+    private static final Map<List<Object>, MemoryRecords> PLAIN = new HashMap<>();
+
     private final BatchValidator streaming = new BatchValidator(new RecordDecompressor(true));
     private final BufferSupplier buffers = BufferSupplier.create();
 
@@ -49,7 +54,7 @@ class WholeOrStreamedTest extends ValidatorFixture {
     void everySizeHasTheSameResult(Framing framing) throws IOException {
         for (int size : SIZES) {
             for (boolean isText : new boolean[] {true, false}) {
-                MemoryRecords plain = recordsOf(size, isText);
+                MemoryRecords plain = PLAIN.computeIfAbsent(List.of(size, isText), none -> recordsOf(size, isText));
                 byte[] body = framing.writer().write(bodyOf(plain));
 
                 boolean wasWhole = compare(framing.codec(), plain, body, DEFAULTS, size + " bytes");
@@ -64,7 +69,17 @@ class WholeOrStreamedTest extends ValidatorFixture {
 
     @ParameterizedTest
     @MethodSource(FRAMINGS)
-    void everyTruncationAndFlippedBitHasTheSameResult(Framing framing) throws IOException {
+    void everyTruncationAndFlippedBitHasTheSameResult(Framing framing) throws Exception {
+        // Each exception records its stack, and JUnit's is so deep that this would take most of the time.
+        FutureTask<Void> sweep = new FutureTask<>(() -> {
+            compareDamaged(framing);
+            return null;
+        });
+        new Thread(sweep).start();
+        sweep.get();
+    }
+
+    private void compareDamaged(Framing framing) throws IOException {
         MemoryRecords plain = recordsOf(160, true);
         byte[] body = framing.writer().write(bodyOf(plain));
 
