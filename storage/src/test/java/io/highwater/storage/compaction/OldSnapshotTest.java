@@ -2,6 +2,7 @@ package io.highwater.storage.compaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.storage.log.InMemory;
 import io.highwater.storage.segment.SegmentFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,7 +21,7 @@ class OldSnapshotTest {
     private static final long SECOND_SEGMENT = 2;
     private static final String LARGE = "x".repeat(600_000);
 
-    @TempDir
+    @TempDir(factory = InMemory.class)
     Path directory;
 
     private TestLog log;

@@ -31,7 +31,7 @@ class DamagedIndexTest {
     private static final int PER_SEGMENT = 30;
     private static final List<Long> BASES = List.of(0L, 31L, 62L);
 
-    @TempDir
+    @TempDir(factory = InMemory.class)
     Path directory;
 
     private LogFixture fixture = new LogFixture(Path.of("unset"));

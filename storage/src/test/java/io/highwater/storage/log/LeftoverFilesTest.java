@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The name of a segment's file does not prove that the log can do without its records. */
 class LeftoverFilesTest {
-    @TempDir
+    @TempDir(factory = InMemory.class)
     Path temporary;
 
     static List<Arguments> cases() {

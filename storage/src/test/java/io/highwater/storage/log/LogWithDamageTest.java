@@ -28,7 +28,7 @@ class LogWithDamageTest {
     private DamagedLog damaged;
 
     @BeforeEach
-    void fill(@TempDir Path directory) throws IOException {
+    void fill(@TempDir(factory = InMemory.class) Path directory) throws IOException {
         damaged = new DamagedLog(directory);
     }
 

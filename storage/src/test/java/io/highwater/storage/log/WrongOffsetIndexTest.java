@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** An offset index that is wrong, known or not, makes no read skip records and no truncation cut elsewhere. */
 class WrongOffsetIndexTest {
-    @TempDir
+    @TempDir(factory = InMemory.class)
     Path directory;
 
     @ParameterizedTest
