@@ -3,8 +3,6 @@ package io.highwater.controlplane.quorum;
 import static io.highwater.controlplane.quorum.SteppedQuorum.IDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -15,10 +13,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.AnnotatedElementContext;
-import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.io.TempDirFactory;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -54,22 +49,10 @@ class StopSweepTest {
     /** Many stops leave the same files. */
     private final Set<Restart> tried = new HashSet<>();
 
-    /** On a disk, most of the time would be spent in fsync. */
-    static final class InMemory implements TempDirFactory {
-        @Override
-        public Path createTempDirectory(AnnotatedElementContext element, ExtensionContext test) throws IOException {
-            Path memory = Path.of("/dev/shm");
-            return Files.isWritable(memory)
-                    ? Files.createTempDirectory(memory, "highwater-stops-")
-                    : Files.createTempDirectory("highwater-stops-");
-        }
-    }
-
     @ParameterizedTest(name = "dynamic: {0}")
     @ValueSource(booleans = {false, true})
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
-    void anyTwoFormAQuorumWithAllCommittedRecords(
-            boolean isDynamic, @TempDir(factory = InMemory.class) Path directory) {
+    void anyTwoFormAQuorumWithAllCommittedRecords(boolean isDynamic, @TempDir Path directory) {
         try (SteppedQuorum quorum = new SteppedQuorum(directory, isDynamic)) {
             Map<Integer, StoredFiles> formatted = quorum.format();
             quorum.start(formatted);
@@ -88,7 +71,7 @@ class StopSweepTest {
     @ParameterizedTest(name = "dynamic: {0}, SIGKILL: {1}")
     @CsvSource({"false, false", "false, true", "true, false", "true, true"})
     void aLeaderOrFollowerReturnsWithoutItsQuorumStateWhileTheOthersRun(
-            boolean isDynamic, boolean kills, @TempDir(factory = InMemory.class) Path directory) {
+            boolean isDynamic, boolean kills, @TempDir Path directory) {
         try (SteppedQuorum quorum = new SteppedQuorum(directory, isDynamic)) {
             Map<Integer, StoredFiles> formatted = quorum.format();
             for (int id : IDS) {
