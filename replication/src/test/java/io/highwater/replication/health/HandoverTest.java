@@ -20,6 +20,9 @@ class HandoverTest {
     private static final long SLOW_MS = 200;
     private static final long[] DISKS = {FAST_MS, SLOW_MS, HUNG};
 
+    /** Long enough for a slow disk to be given up, and for a wrong return afterwards to show. */
+    private static final long STALL_MS = DiskHealth.CRAWLING_MS + 2 * Handover.FIRST_RETURN_MS;
+
     private final StalledDisks cluster = new StalledDisks(3, 2);
     private final Node first = cluster.nodes.get(0);
     private Verdict verdict = Verdict.WELL;
@@ -47,7 +50,7 @@ class HandoverTest {
         StalledDisks all = new StalledDisks(replicas, minInSync);
         all.run(faultAtMs);
         all.nodes.forEach(node -> node.syncMs = disks[node.id]);
-        all.run(40_000);
+        all.run(STALL_MS);
         for (Node node : all.nodes) {
             node.syncMs = FAST_MS;
             all.run(apartMs);
@@ -113,7 +116,7 @@ class HandoverTest {
         assertThat(first.returnedAtMs).isEmpty();
     }
 
-    /** Each length of the slow syncs, each share of fast ones among them, and several orders; for two minutes. */
+    /** Each length of the slow syncs, each share of fast ones among them, and several orders; within two minutes. */
     @Test
     void aDiskThatCrawlsUnevenlyIsGivenUp() {
         for (long slowMs : List.of(SLOW_MS, 400L, 700L)) {
@@ -122,7 +125,7 @@ class HandoverTest {
                     StalledDisks all = new StalledDisks(3, 2);
                     Node uneven = all.nodes.get(0);
                     Random random = new Random(seed);
-                    for (int step = 0; step < 240; step++) {
+                    for (int step = 0; step < 240 && uneven.leftAtMs.isEmpty(); step++) {
                         uneven.syncMs = random.nextInt(100) < fastPercent ? FAST_MS : slowMs;
                         all.run(Math.max(500, uneven.syncMs));
                     }
