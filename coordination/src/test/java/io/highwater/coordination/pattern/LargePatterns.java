@@ -16,7 +16,10 @@ public final class LargePatterns {
                 of("nested repeats", "([a-z0-9-]{1,249}\\.){1,5}v\\d+", "prod.orders.v2"),
                 of("deeply nested repeats", "(([a-z]{1,249}-?){1,10}\\.){1,20}v\\d+", "prod.orders.v2"),
                 of("a choice of numbers", "tenant-(" + choice(i -> "" + (10_000 + 7 * i)) + ")\\..*", "tenant-10007.a"),
-                of("a choice without common beginnings", choice(i -> (char) ('a' + i % 26) + "" + i % 10), "b1"),
+                of(
+                        "a choice without common beginnings",
+                        choice(i -> (char) ('a' + i % 26) + "-orders" + i % 10),
+                        "b-orders1"),
                 of("a choice of topics", choice(i -> "^(orders\\.eu\\.%05d)$".formatted(i)), "orders.eu.01000"),
                 of("a choice with repeats", choice(i -> "tenant-%d\\.[a-z]{1,50}".formatted(i)), "tenant-1000.orders"),
                 of("one long alternative", "orders" + "x?".repeat(16_000), "ordersxx"));
