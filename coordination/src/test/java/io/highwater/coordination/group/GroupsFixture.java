@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.highwater.coordination.runtime.FixedTopics;
 import io.highwater.coordination.runtime.MemoryStateTopic;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -59,7 +60,7 @@ abstract class GroupsFixture {
 
     static void awaitLoaded(GroupCoordination groups) {
         GroupClient client = new GroupClient(groups, "any");
-        await().until(() -> client.fetchError() == Errors.NONE);
+        await().pollInterval(Duration.ofMillis(5)).until(() -> client.fetchError() == Errors.NONE);
     }
 
     static MemoryRecords tombstone(Record like) {

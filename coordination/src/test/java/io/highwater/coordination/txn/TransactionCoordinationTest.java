@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.highwater.coordination.runtime.MemoryStateTopic;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -271,7 +272,8 @@ class TransactionCoordinationTest {
         TransactionCoordination broker = broker();
         log.lead(0, ++epoch);
         broker.onElections(Map.of(0, epoch));
-        await().until(() -> get(broker.describe("any")).errorCode() == Errors.TRANSACTIONAL_ID_NOT_FOUND.code());
+        await().pollInterval(Duration.ofMillis(5))
+                .until(() -> get(broker.describe("any")).errorCode() == Errors.TRANSACTIONAL_ID_NOT_FOUND.code());
         return broker;
     }
 
