@@ -37,7 +37,7 @@ final class Audit implements AutoCloseable {
             partitions.add(new TopicPartition(topic, i));
         }
         consumer = new KafkaConsumer<>(
-                Map.of("bootstrap.servers", servers, "isolation.level", "read_committed"),
+                Map.of("bootstrap.servers", servers, "isolation.level", "read_committed", "fetch.max.wait.ms", "50"),
                 new ByteArrayDeserializer(),
                 new ByteArrayDeserializer());
         consumer.assign(partitions);
@@ -61,7 +61,7 @@ final class Audit implements AutoCloseable {
             Set<Long> missing = new HashSet<>(teller.committed);
             missing.removeAll(sides.keySet());
             assertThat(missing).as("committed and not there").isEmpty();
-            assertThat(teller.aborted).as("aborted and read").doesNotContainAnyElementsOf(sides.keySet());
+            assertThat(teller.aborted).as("aborted and read").noneMatch(sides::containsKey);
         }
     }
 

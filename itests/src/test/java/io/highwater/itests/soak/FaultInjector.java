@@ -21,6 +21,10 @@ final class FaultInjector {
         SLOW_DISK
     }
 
+    interface Check {
+        void run() throws Exception;
+    }
+
     private static final Duration SHORTEST = Duration.ofSeconds(2);
 
     private final SoakCluster cluster;
@@ -30,7 +34,6 @@ final class FaultInjector {
     private final List<String> log = new ArrayList<>();
     private List<Kind> kinds = List.of(Kind.KILL, Kind.STOP, Kind.PAUSE, Kind.CUT);
     private @Nullable SoakDisks disks;
-    private int done;
 
     /** @param period time from one fault to the next; a fault lasts up to three quarters of it */
     FaultInjector(SoakCluster cluster, long seed, Duration period) {
@@ -46,14 +49,15 @@ final class FaultInjector {
         return this;
     }
 
-    /** Runs this number of faults, and returns when the last one has ended. */
-    void run(int faults) throws InterruptedException {
+    /** Runs this number of faults, and the check when each has ended. */
+    void run(int faults, Check afterEach) throws Exception {
         long startNs = System.nanoTime();
         for (int i = 0; i < faults; i++) {
             long atMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
             pass(period.toMillis() * i - atMs);
             // All kinds in turn, so that a short run has each of them.
-            fault(kinds.get(done++ % kinds.size()), TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNs));
+            fault(kinds.get(i % kinds.size()), TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNs));
+            afterEach.run();
         }
     }
 

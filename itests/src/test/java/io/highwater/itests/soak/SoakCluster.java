@@ -27,14 +27,9 @@ public final class SoakCluster extends ProcessCluster {
     private final List<Relay> relays = new ArrayList<>();
     private final boolean relayed;
 
-    /** Starts the nodes without waiting until they serve. */
-    SoakCluster(Path directory) {
-        this(directory, 1);
-    }
-
-    /** As above, with one or two log directories on each node. */
-    SoakCluster(Path directory, int logDirectories) {
-        this(plan(directory, SIZE, "highwater.scrub.interval.ms=1000"), true, logDirectories);
+    /** Starts the nodes, each with two log directories, without waiting until they serve. */
+    SoakCluster(Path directory, String settings) {
+        this(plan(directory, SIZE, settings), true, 2);
     }
 
     /** A cluster without relays, so that connections to a dead process are refused, as in production. */

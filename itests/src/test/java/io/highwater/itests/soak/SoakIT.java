@@ -19,7 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Three brokers with a producer with acks=all, a consumer, administrative changes and constant faults. No acknowledged
  * record may be lost, no record may be stored twice or in another order, and no consumer may have read a record that is
- * missing at the end. Short in CI; the profile {@code soak} runs for half an hour.
+ * missing at the end. Beside them, {@link Transfers} are checked after each fault. Short in CI; the profile {@code soak}
+ * runs for half an hour.
  */
 @Tag("long")
 class SoakIT {
@@ -34,10 +35,18 @@ class SoakIT {
     private static final Duration PERIOD = Duration.ofSeconds(Integer.getInteger("highwater.soak.period", 6));
     private static final long SEED = Long.getLong("highwater.soak.seed", 1);
 
+    /** Transactions keep step with the rate of records. */
+    private static final Duration TRANSFER_TIME = Duration.ofSeconds(200).dividedBy(RATE);
+
+    private static final String SETTINGS = """
+        highwater.scrub.interval.ms=1000
+        transaction.state.log.num.partitions=6
+        """;
+
     @Test
-    void noRecordIsLostDuplicatedReorderedOrAPhantom(@TempDir Path directory) throws Exception {
+    void noRecordIsLostDuplicatedReorderedOrAPhantomAndNoMoneyIsMadeOrLost(@TempDir Path directory) throws Exception {
         try (SoakDisks disks = new SoakDisks(directory);
-                SoakCluster cluster = new SoakCluster(directory, 2);
+                SoakCluster cluster = new SoakCluster(directory, SETTINGS);
                 Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.servers()))) {
             cluster.awaitBrokers(admin);
             admin.createTopics(List.of(new NewTopic(TOPIC, PARTITIONS, (short) SoakCluster.SIZE)
@@ -47,9 +56,13 @@ class SoakIT {
             Load load = new Load(cluster.servers(), TOPIC, PARTITIONS, RATE);
             FaultInjector faults = new FaultInjector(cluster, SEED, PERIOD).with(disks);
             AdminChanges changes = new AdminChanges(admin, cluster, load, SEED, PERIOD.dividedBy(2));
-            load.start();
-            changes.start();
-            faults.run(FAULTS);
+            try (Transfers transfers = new Transfers(admin, cluster.servers(), TRANSFER_TIME)) {
+                transfers.awaitCommits();
+                load.start();
+                changes.start();
+                faults.run(FAULTS, transfers::check);
+                System.out.println("transfers " + transfers);
+            }
             changes.stop();
             load.stop();
             Conditions.awaitFullIsr(admin, TOPIC);
