@@ -17,7 +17,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
  * acknowledgements.
  */
 final class AckStream implements AutoCloseable {
-    private static final long EVERY_MS = 5;
+
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final KafkaProducer<String, String> producer;
@@ -32,13 +32,13 @@ final class AckStream implements AutoCloseable {
     private long gapEndMs;
 
     /** Starts to send. */
-    AckStream(String servers, String topic) {
+    AckStream(String servers, String topic, Duration interval) {
         this.producer = new KafkaProducer<>(
                 Map.of("bootstrap.servers", servers, "acks", "all", "linger.ms", "0"),
                 new StringSerializer(),
                 new StringSerializer());
         this.topic = topic;
-        var unused = sender.scheduleAtFixedRate(this::send, 0, EVERY_MS, TimeUnit.MILLISECONDS);
+        var unused = sender.scheduleAtFixedRate(this::send, 0, interval.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private void send() {
@@ -98,7 +98,7 @@ final class AckStream implements AutoCloseable {
 
     void awaitMore(long count) {
         long before = acks();
-        await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(1)).until(() -> acks() >= before + count);
+        await().atMost(TIMEOUT).until(() -> acks() >= before + count);
     }
 
     private long acks() {

@@ -3,27 +3,19 @@ package io.highwater.itests.soak;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.NewPartitionReassignment;
-import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * How long a producer with acks=all waits when a broker is killed. Measurements check the median: a busy machine
  * may be slow once, but a cluster that waits for the end of a session is slow each time.
  */
 class FirstAcksIT {
-    private static final TopicPartition PARTITION = new TopicPartition("first-acks", 0);
+    private static final Duration OFTEN = Duration.ofMillis(5);
     private static final int KILLS = Integer.getInteger("highwater.kills", 3);
     private static final long LEADER_MS = 3_000;
     private static final long FOLLOWER_MS = 1_000;
@@ -36,31 +28,19 @@ class FirstAcksIT {
         replica.lag.time.max.ms=3600000
         """;
 
-    enum Killed {
-        LEADER,
-        FOLLOWER,
-        LEADER_AND_CONTROLLER
-    }
-
-    @ParameterizedTest
-    @EnumSource
-    @Tag("long")
-    void writesContinueWithoutWaitingForATimeout(Killed role, @TempDir Path directory) throws Exception {
-        try (SoakCluster cluster = SoakCluster.direct(directory, NO_TIMEOUTS);
-                Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.servers()));
-                AckStream acks = start(cluster, admin)) {
-            killAndAwaitWrites(role, cluster, admin, acks);
-        }
-    }
-
+    /** A killed broker keeps its session here and cannot return, so the first two victims are extra brokers. */
     @Test
     @Tag("long")
-    void withDefaultSettingsWritesContinueAndEachKilledBrokerRejoins(@TempDir Path directory) throws Exception {
-        try (SoakCluster cluster = SoakCluster.direct(directory);
-                Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.servers()));
-                AckStream acks = start(cluster, admin)) {
-            for (Killed role : Killed.values()) {
-                revive(cluster, admin, killAndAwaitWrites(role, cluster, admin, acks));
+    void writesContinueWithoutWaitingForATimeout(@TempDir Path directory) throws Exception {
+        try (SoakCluster cluster = SoakCluster.direct(directory, NO_TIMEOUTS)) {
+            int follower = cluster.startBroker().id();
+            int leader = cluster.startBroker().id();
+            try (LoadedPartition partition = new LoadedPartition(cluster, LoadedPartition.SELDOM)) {
+                int controller = partition.controller();
+
+                partition.kill(follower, controller);
+                partition.kill(leader, leader);
+                partition.kill(controller, controller);
             }
         }
     }
@@ -69,17 +49,16 @@ class FirstAcksIT {
     @Tag("measure")
     void theFirstAcknowledgementComesSoonAfterTheDeathOfALeader(@TempDir Path directory) throws Exception {
         try (SoakCluster cluster = SoakCluster.direct(directory);
-                Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.servers()));
-                AckStream acks = start(cluster, admin)) {
+                LoadedPartition partition = new LoadedPartition(cluster, OFTEN)) {
             List<Long> waits = new ArrayList<>();
             for (int i = 0; i < KILLS; i++) {
-                int controller = controller(admin);
-                int leader = leadBy(admin, other(Set.of(controller), i));
-                acks.awaitMore(100);
+                int controller = partition.controller();
+                int leader = partition.otherVoter(i);
+                partition.moveTo(leader);
 
-                waits.add(waitAfterTheDeathOf(leader, "controller " + controller + " lives", cluster, acks));
+                waits.add(waitAfterTheDeathOf(leader, "controller " + controller + " lives", cluster, partition));
 
-                revive(cluster, admin, leader);
+                partition.revive(leader);
             }
             report("leader, the active controller lives", waits);
             assertThat(median(waits)).as("%s", waits).isLessThanOrEqualTo(LEADER_MS);
@@ -90,22 +69,19 @@ class FirstAcksIT {
     @Tag("measure")
     void theDeathOfAFollowerDelaysAcknowledgementsLittle(@TempDir Path directory) throws Exception {
         try (SoakCluster cluster = SoakCluster.direct(directory);
-                Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.servers()));
-                AckStream acks = start(cluster, admin)) {
+                LoadedPartition partition = new LoadedPartition(cluster, OFTEN)) {
             List<Long> stalls = new ArrayList<>();
             for (int i = 0; i < KILLS; i++) {
-                int controller = controller(admin);
-                int leader = leadBy(admin, controller);
-                int follower = other(Set.of(leader), i);
-                acks.awaitMore(100);
+                int follower = partition.otherVoter(i);
+                partition.moveTo(partition.controller());
 
-                stalls.add(acks.longestGap(() -> {
+                stalls.add(partition.acks.longestGap(() -> {
                     cluster.node(follower).kill();
-                    Conditions.awaitIsr(admin, PARTITION.topic(), SoakCluster.SIZE - 1);
-                    acks.awaitMore(100);
+                    Conditions.awaitIsr(cluster.admin(), LoadedPartition.PARTITION.topic(), SoakCluster.SIZE - 1);
+                    partition.awaitWrites();
                 }));
 
-                revive(cluster, admin, follower);
+                partition.revive(follower);
             }
             report("follower", stalls);
             assertThat(median(stalls)).as("%s", stalls).isLessThanOrEqualTo(FOLLOWER_MS);
@@ -117,95 +93,34 @@ class FirstAcksIT {
     @Tag("measure")
     void writesContinueAfterTheDeathOfALeaderThatIsTheActiveController(@TempDir Path directory) throws Exception {
         try (SoakCluster cluster = SoakCluster.direct(directory);
-                Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.servers()));
-                AckStream acks = start(cluster, admin)) {
+                LoadedPartition partition = new LoadedPartition(cluster, OFTEN)) {
             List<Long> waits = new ArrayList<>();
             for (int i = 0; i < Math.max(1, KILLS / 2); i++) {
-                int leader = leadBy(admin, controller(admin));
-                acks.awaitMore(100);
+                int leader = partition.controller();
+                partition.moveTo(leader);
 
-                waits.add(waitAfterTheDeathOf(leader, "which is the active controller", cluster, acks));
+                waits.add(waitAfterTheDeathOf(leader, "which is the active controller", cluster, partition));
 
-                revive(cluster, admin, leader);
+                partition.revive(leader);
             }
             report("leader and active controller", waits);
             assertThat(waits).isNotEmpty();
         }
     }
 
-    /** Returns the id of the killed broker. */
-    private static int killAndAwaitWrites(Killed role, SoakCluster cluster, Admin admin, AckStream acks)
-            throws Exception {
-        int controller = controller(admin);
-        int killed = role == Killed.LEADER_AND_CONTROLLER ? controller : other(Set.of(controller), 0);
-        leadBy(admin, role == Killed.FOLLOWER ? controller : killed);
-        acks.awaitMore(100);
-
-        cluster.node(killed).kill();
-
-        Conditions.awaitIsr(admin, PARTITION.topic(), SoakCluster.SIZE - 1);
-        acks.awaitOtherLeader(killed);
-        acks.awaitMore(100);
-        return killed;
-    }
-
     /** Kills the leader, prints a timeline and returns the longest time without an acknowledgement. */
-    private static long waitAfterTheDeathOf(int leader, String which, SoakCluster cluster, AckStream acks) {
-        CrashTimeline timeline = new CrashTimeline(cluster, PARTITION, leader);
+    private static long waitAfterTheDeathOf(int leader, String which, SoakCluster cluster, LoadedPartition partition) {
+        AckStream acks = partition.acks;
+        CrashTimeline timeline = new CrashTimeline(cluster, LoadedPartition.PARTITION, leader);
         long waitMs = acks.longestGap(() -> {
             timeline.kill(cluster.node(leader));
             timeline.note(acks.awaitOtherLeader(leader), "the producer knows of another leader", "the test");
-            acks.awaitMore(100);
+            partition.awaitWrites();
         });
         timeline.note(acks.gapStartMs(), "last acknowledgement by the old leader", "the test");
         timeline.note(acks.gapEndMs(), "first acknowledgement by the new one", "the test");
         System.out.printf("kill -9 of leader %d, %s:%n%s%n", leader, which, timeline.table());
         return waitMs;
-    }
-
-    private static AckStream start(SoakCluster cluster, Admin admin) throws Exception {
-        cluster.awaitBrokers(admin);
-        admin.createTopics(List.of(new NewTopic(PARTITION.topic(), 1, (short) SoakCluster.SIZE)
-                        .configs(Map.of("min.insync.replicas", "2"))))
-                .all()
-                .get();
-        return new AckStream(cluster.servers(), PARTITION.topic());
-    }
-
-    private static void revive(SoakCluster cluster, Admin admin, int id) {
-        cluster.node(id).start();
-        Conditions.awaitFullIsr(admin, PARTITION.topic());
-    }
-
-    private static int controller(Admin admin) throws Exception {
-        return admin.describeMetadataQuorum().quorumInfo().get().leaderId();
-    }
-
-    /** One of the other nodes, in turn. */
-    private static int other(Set<Integer> not, int turn) {
-        List<Integer> others = new ArrayList<>();
-        for (int id = 1; id <= SoakCluster.SIZE; id++) {
-            if (!not.contains(id)) {
-                others.add(id);
-            }
-        }
-        return others.get(turn % others.size());
-    }
-
-    /** Makes a node leader. */
-    private static int leadBy(Admin admin, int id) throws Exception {
-        List<Integer> replicas = new ArrayList<>(List.of(id));
-        for (int other = 1; other <= SoakCluster.SIZE; other++) {
-            if (other != id) {
-                replicas.add(other);
-            }
-        }
-        admin.alterPartitionReassignments(Map.of(PARTITION, Optional.of(new NewPartitionReassignment(replicas))))
-                .all()
-                .get();
-        Conditions.awaitFullIsr(admin, PARTITION.topic());
-        Conditions.awaitPreferredLeader(admin, PARTITION, id);
-        return id;
     }
 
     private static long median(List<Long> values) {
