@@ -1,92 +1,19 @@
 package io.highwater.itests.storage;
 
-import static io.highwater.itests.rig.Program.HIGHWATER;
-import static io.highwater.itests.rig.Program.KAFKA;
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.highwater.itests.rig.BrokerProcess;
 import io.highwater.itests.rig.Clients;
-import io.highwater.itests.rig.KafkaReference;
 import io.highwater.testkit.HighwaterCluster;
 import io.highwater.testkit.HighwaterTestCluster;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
-import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.InvalidRecordException;
-import org.apache.kafka.common.config.ConfigResource;
-import org.awaitility.Awaitility;
-import org.awaitility.core.ConditionFactory;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-/** A compacted topic is updated while the broker is killed in the middle of compactions. */
+/** What a compacted topic accepts. {@link KilledBrokerIT} interrupts compactions. */
 class CompactionIT {
     private static final String TOPIC = "prices";
-    private static final int KILLS = Integer.getInteger("highwater.kills", 3);
-    private static final int UPDATES = Integer.getInteger("highwater.updates", 200_000);
-    private static final int KEYS = Integer.getInteger("highwater.keys", 2_000);
-    private static final int SEGMENT_BYTES = 1 << 20;
-
-    @Test
-    @Tag("long")
-    void theNewestValueOfEachKeyStaysAtItsOffset(@TempDir Path directory) throws Exception {
-        try (BrokerProcess broker = new BrokerProcess(directory)) {
-            broker.start(HIGHWATER);
-            compactWithoutRest(broker.address());
-            broker.createTopic(
-                    TOPIC,
-                    Map.of(
-                            "cleanup.policy", "compact",
-                            "segment.bytes", Integer.toString(SEGMENT_BYTES),
-                            "min.cleanable.dirty.ratio", "0.01",
-                            "file.delete.delay.ms", "100"));
-            KeyUpdates updates = new KeyUpdates(broker.address(), TOPIC, KEYS);
-            AtomicBoolean killed = new AtomicBoolean();
-            CompletableFuture<Void> written = CompletableFuture.runAsync(() -> {
-                updates.write(UPDATES);
-                while (!killed.get()) { // each kill needs a compaction, and a compaction needs updates
-                    updates.write(KEYS);
-                }
-            });
-            for (int kill = 1; kill <= KILLS; kill++) {
-                int before = (int) ((long) UPDATES * kill / (KILLS + 1));
-                await().until(() -> updates.acknowledged() >= before || written.isDone());
-                await().until(() -> isCompacting(broker.data()));
-                broker.node().kill();
-                broker.start(HIGHWATER);
-            }
-            killed.set(true);
-            written.get();
-            updates.close();
-
-            assertThat(newest(broker)).isEqualTo(updates.newest());
-            broker.node().stop();
-            assertThat(Arrays.stream(dump(broker.data()).split("\n")))
-                    .isNotEmpty()
-                    .noneMatch(
-                            line -> line.matches("(?i).*(corrupt|mismatch|isvalid: false|out of order|not found).*"));
-
-            broker.start(KAFKA);
-            assertThat(newest(broker)).isEqualTo(updates.newest());
-        }
-    }
 
     @Test
     @HighwaterCluster
@@ -96,49 +23,5 @@ class CompactionIT {
         assertThatThrownBy(() -> Clients.write(
                         cluster.bootstrapServers(), List.of(new ProducerRecord<>(TOPIC, "value")), Map.of()))
                 .hasRootCauseInstanceOf(InvalidRecordException.class);
-    }
-
-    private static void compactWithoutRest(String servers) throws Exception {
-        try (Admin admin = Admin.create(Map.of("bootstrap.servers", servers))) {
-            admin.incrementalAlterConfigs(Map.of(
-                            new ConfigResource(ConfigResource.Type.BROKER, ""),
-                            List.of(new AlterConfigOp(new ConfigEntry("log.cleaner.backoff.ms", "1"), OpType.SET))))
-                    .all()
-                    .get();
-        }
-    }
-
-    private static ConditionFactory await() {
-        return Awaitility.await()
-                .pollDelay(Duration.ZERO)
-                .pollInterval(Duration.ofMillis(1))
-                .atMost(Duration.ofMinutes(5));
-    }
-
-    /** Whether there is a file that only a compaction has. */
-    private static boolean isCompacting(Path data) {
-        return files(data).stream().anyMatch(file -> file.matches(".*(cleaned|swap)"));
-    }
-
-    private static Map<String, KeyUpdates.Update> newest(BrokerProcess broker) {
-        return Clients.readAll(broker.address(), TOPIC).stream()
-                .collect(Collectors.toMap(ConsumerRecord::key, KeyUpdates.Update::of, (older, newer) -> newer));
-    }
-
-    private static String dump(Path data) {
-        return KafkaReference.tool(
-                "org.apache.kafka.tools.DumpLogSegments",
-                "--files",
-                files(data).stream()
-                        .filter(file -> file.matches(".*\\.(log|index|timeindex)"))
-                        .collect(Collectors.joining(",")));
-    }
-
-    private static List<String> files(Path data) {
-        try (Stream<Path> files = Files.list(data.resolve(TOPIC + "-0"))) {
-            return files.map(Path::toString).toList();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 }
