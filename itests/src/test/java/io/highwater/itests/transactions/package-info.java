@@ -1,2 +1,2 @@
-/** Transactions, also through the loss of logs and beside Kafka. */
+/** Transactions, also through the loss of logs. */
 package io.highwater.itests.transactions;
