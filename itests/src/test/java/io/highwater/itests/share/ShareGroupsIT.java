@@ -9,8 +9,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.highwater.itests.rig.Clients;
-import io.highwater.itests.rig.KafkaReference;
 import io.highwater.itests.rig.Scrape;
+import io.highwater.itests.rig.ToolRuns;
 import io.highwater.itests.share.ShareRequests.Ack;
 import io.highwater.testkit.HighwaterCluster;
 import io.highwater.testkit.HighwaterTestCluster;
@@ -330,26 +330,26 @@ class ShareGroupsIT {
         configure(Map.of(RESET, "earliest"));
         List<String> values = write(0, 3);
 
-        assertThat(tool("consumer.ConsoleShareConsumer", "--topic", name, "--max-messages", "3"))
-                .contains(values);
-        assertThat(groups("--describe", "--offsets")).containsPattern(name + "\\s+0\\s+3\\s+0");
-        assertThat(groups("--reset-offsets", "--topic", name, "--to-earliest", "--execute"))
-                .containsPattern(name + "\\s+0\\s+0");
-        assertThat(startOffset()).isZero();
-        assertThat(groups("--delete")).contains("successful");
-    }
+        String servers = cluster.bootstrapServers();
+        String group = "--group " + name;
 
-    private String groups(String... arguments) {
-        return tool("consumer.group.ShareGroupCommand", arguments);
-    }
+        List<String> consumed = ToolRuns.of(
+                "org.apache.kafka.tools.consumer.ConsoleShareConsumer",
+                servers,
+                group + " --topic " + name + " --max-messages 3");
+        List<String> printed = ToolRuns.of(
+                "org.apache.kafka.tools.consumer.group.ShareGroupCommand",
+                servers,
+                group + " --describe --offsets",
+                group + " --reset-offsets --topic " + name + " --to-earliest --execute",
+                group + " --describe --offsets",
+                group + " --delete");
 
-    private String tool(String main, String... arguments) {
-        return KafkaReference.tool(
-                "org.apache.kafka.tools." + main,
-                Stream.concat(
-                                Stream.of("--bootstrap-server", cluster.bootstrapServers(), "--group", name),
-                                Stream.of(arguments))
-                        .toArray(String[]::new));
+        assertThat(consumed.get(0)).contains(values);
+        assertThat(printed.get(0)).containsPattern(name + "\\s+0\\s+3\\s+0");
+        assertThat(printed.get(1)).containsPattern(name + "\\s+0\\s+0");
+        assertThat(printed.get(2)).containsPattern(name + "\\s+0\\s+0\\s");
+        assertThat(printed.get(3)).contains("successful");
     }
 
     private void setShareVersion(int version, UpgradeType type) throws Exception {

@@ -4,12 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.highwater.itests.rig.Clients;
-import io.highwater.itests.rig.KafkaReference;
 import io.highwater.itests.rig.RawRequests;
+import io.highwater.itests.rig.ToolRuns;
 import io.highwater.testkit.HighwaterCluster;
 import io.highwater.testkit.HighwaterTestCluster;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
@@ -35,6 +34,7 @@ import org.junit.jupiter.api.Test;
 @HighwaterCluster(
         brokers = 3,
         config = {
+            "transaction.state.log.num.partitions=3",
             "transaction.partition.verification.enable=false",
             "transaction.abort.timed.out.transaction.cleanup.interval.ms=3600000"
         })
@@ -56,17 +56,24 @@ class TransactionToolIT {
         writeWithoutCoordinator(partition, 4_000_001);
         assertThat(lastStableOffset(partition)).isZero();
 
-        for (String broker : List.of("1", "2")) { // the leader and a follower
-            assertThat(tool("find-hanging", "--broker-id", broker))
+        String abort = "abort --topic hanging --partition 0 ";
+
+        List<String> printed =
+                tool("find-hanging --broker-id 1", "find-hanging --broker-id 2", abort + "--start-offset 0");
+
+        for (String found : printed.subList(0, 2)) { // at the leader and at a follower
+            assertThat(found)
                     .containsPattern("hanging\\s+0\\s+4000000\\s+0\\s+-1\\s+0\\s")
                     .containsPattern("hanging\\s+0\\s+4000001\\s+0\\s+-1\\s+1\\s");
         }
-        abort(partition, "--start-offset", "0");
         assertThat(lastStableOffset(partition)).isEqualTo(1);
-        abort(partition, "--producer-id", "4000001", "--producer-epoch", "0", "--coordinator-epoch", "0");
+
+        printed = tool(
+                abort + "--producer-id 4000001 --producer-epoch 0 --coordinator-epoch 0",
+                "find-hanging --topic hanging");
 
         assertThat(lastStableOffset(partition)).isEqualTo(4);
-        assertThat(tool("find-hanging", "--topic", partition.topic())).doesNotContain("400000");
+        assertThat(printed.get(1)).doesNotContain("400000");
     }
 
     @Test
@@ -79,33 +86,28 @@ class TransactionToolIT {
             var unused = producer.send(new ProducerRecord<>("open", 0, null, "a record"));
             producer.flush();
 
-            assertThat(tool("list", "--duration-filter", "1", "--transactional-id-pattern", "transfers-.*"))
-                    .containsPattern(ID + "\\s+\\d\\s+\\d+\\s+Ongoing");
-            assertThat(tool("list", "--transactional-id-pattern", "others-.*")).doesNotContain(ID);
-            assertThat(tool("list", "--duration-filter", "3600000")).doesNotContain(ID);
-            assertThat(tool("describe", "--transactional-id", ID)).containsPattern(ID + ".*Ongoing.*\\sopen-0");
-            assertThat(tool("describe-producers", "--topic", "open", "--partition", "0", "--broker-id", "3"))
-                    .containsPattern("\\d+\\s+0\\s+-1\\s+0\\s+\\d+\\s+0\\s");
+            List<String> printed = tool(
+                    "list --duration-filter 1 --transactional-id-pattern transfers-.*",
+                    "list --transactional-id-pattern others-.*",
+                    "list --duration-filter 3600000",
+                    "describe --transactional-id " + ID,
+                    "describe-producers --topic open --partition 0 --broker-id 3",
+                    "forceTerminateTransaction --transactionalId " + ID,
+                    "describe --transactional-id " + ID);
 
-            tool("forceTerminateTransaction", "--transactionalId", ID);
-
-            assertThat(tool("describe", "--transactional-id", ID)).doesNotContain("Ongoing");
+            assertThat(printed.get(0)).containsPattern(ID + "\\s+\\d\\s+\\d+\\s+Ongoing");
+            assertThat(printed.get(1)).doesNotContain(ID);
+            assertThat(printed.get(2)).doesNotContain(ID);
+            assertThat(printed.get(3)).containsPattern(ID + ".*Ongoing.*\\sopen-0");
+            assertThat(printed.get(4)).containsPattern("\\d+\\s+0\\s+-1\\s+0\\s+\\d+\\s+0\\s");
+            assertThat(printed.get(6)).contains(ID).doesNotContain("Ongoing");
             assertThatThrownBy(producer::commitTransaction).isInstanceOf(KafkaException.class);
             producer.close(Duration.ZERO);
         }
     }
 
-    private void abort(TopicPartition partition, String... transaction) {
-        List<String> arguments = new ArrayList<>(
-                List.of("abort", "--topic", partition.topic(), "--partition", "" + partition.partition()));
-        arguments.addAll(List.of(transaction));
-        tool(arguments.toArray(new String[0]));
-    }
-
-    private String tool(String... arguments) {
-        List<String> all = new ArrayList<>(List.of("--bootstrap-server", cluster.bootstrapServers()));
-        all.addAll(List.of(arguments));
-        return KafkaReference.tool("org.apache.kafka.tools.TransactionsCommand", all.toArray(new String[0]));
+    private List<String> tool(String... commands) {
+        return ToolRuns.of("org.apache.kafka.tools.TransactionsCommand", cluster.bootstrapServers(), commands);
     }
 
     private long lastStableOffset(TopicPartition partition) throws Exception {
