@@ -34,8 +34,11 @@ class ShareGroupsOnBadDataIT {
 
     @Test
     void aDamagedBatchIsDeliveredAfterItsRepair() throws Exception {
-        try (HighwaterTestCluster cluster =
-                HighwaterTestCluster.builder().brokers(2).start()) {
+        try (HighwaterTestCluster cluster = HighwaterTestCluster.builder()
+                .brokers(2)
+                .config("offsets.topic.num.partitions", "2")
+                .config("share.coordinator.state.topic.num.partitions", "2")
+                .start()) {
             String servers = cluster.bootstrapServers();
             ShareGroups.configure(Clients.admin(cluster), GROUP, Map.of("share.auto.offset.reset", "earliest"));
             cluster.createTopic(TOPIC, 1, 2);

@@ -32,10 +32,10 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class RepartitionOnSmallDisksIT {
     private static final int BROKERS = 3;
-    private static final int DISK_BYTES = 32 << 20;
+    private static final int DISK_BYTES = 16 << 20;
 
     /** Of what each input record becomes. */
-    private static final int RECORD_BYTES = 128 << 10;
+    private static final int RECORD_BYTES = 64 << 10;
 
     private static final int RECORDS = 10 * DISK_BYTES / RECORD_BYTES;
 
@@ -65,7 +65,10 @@ class RepartitionOnSmallDisksIT {
     }
 
     private HighwaterTestCluster startOn(SmallDisks disks) throws IOException {
-        HighwaterTestCluster.Builder builder = HighwaterTestCluster.builder().brokers(BROKERS);
+        HighwaterTestCluster.Builder builder = HighwaterTestCluster.builder()
+                .brokers(BROKERS)
+                .config("offsets.topic.num.partitions", "3")
+                .config("transaction.state.log.num.partitions", "3");
         for (int id = 1; id <= BROKERS; id++) {
             Path disk = disks.mount(directory.resolve("disk-" + id), DISK_BYTES);
             builder.config(id, "log.dirs", disk.toString());
@@ -119,8 +122,8 @@ class RepartitionOnSmallDisksIT {
                 "exactly_once_v2",
                 "replication.factor",
                 Integer.toString(BROKERS),
-                "topic.segment.bytes",
-                Integer.toString(1 << 20),
+                "topic.internal.segment.bytes",
+                Integer.toString(DISK_BYTES / 32),
                 "repartition.purge.interval.ms",
                 "100"));
         return new KafkaStreams(topology.build(), settings);

@@ -18,11 +18,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.StreamsGroupDescription;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.streams.CloseOptions;
 import org.apache.kafka.streams.KafkaStreams;
@@ -48,6 +51,7 @@ import org.junit.jupiter.api.io.TempDir;
 class StreamsIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final List<String> WORDS = List.of("offset", "epoch", "leader", "replica", "commit");
+    private static final int PARTITIONS = 3;
     private static final int LINES_PER_PART = 200;
     private static final int EVENTS_PER_PART = 150;
     private static final int KEYS = 7;
@@ -162,7 +166,7 @@ class StreamsIT {
 
     private void createTopics(String... names) {
         for (String name : names) {
-            cluster.createTopic(name, 3, 3);
+            cluster.createTopic(name, PARTITIONS, 3);
         }
     }
 
@@ -282,7 +286,18 @@ class StreamsIT {
     }
 
     private void awaitCommitted(String topic, int count) {
-        Awaitility.await().atMost(TIMEOUT).until(() -> committed(topic).count() >= count);
+        Map<String, String> settings = Map.of("isolation.level", "read_committed", "fetch.max.wait.ms", "100");
+        try (KafkaConsumer<String, String> consumer = Clients.consumer(cluster.bootstrapServers(), settings)) {
+            consumer.assign(IntStream.range(0, PARTITIONS)
+                    .mapToObj(index -> new TopicPartition(topic, index))
+                    .toList());
+            AtomicInteger read = new AtomicInteger();
+            Awaitility.await()
+                    .atMost(TIMEOUT)
+                    .pollInSameThread()
+                    .until(() ->
+                            read.addAndGet(consumer.poll(Duration.ofMillis(100)).count()) >= count);
+        }
     }
 
     private Stream<ConsumerRecord<String, String>> committed(String topic) {

@@ -34,7 +34,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -95,22 +94,26 @@ class LostTransactionsIT {
         assertEnds("abandoned", 2, "first", "fragment");
     }
 
-    /** The coordinator runs all the time, and a topic has its only replica on another broker. */
+    /** The coordinators run all the time, and two topics have their only replica on another broker. */
     @ParameterizedTest
-    @CsvSource({"true, 1000, true", "true, 1, false", "false, 1000, false"})
-    void aCommitIsRefusedOnlyIfAPartitionMayHaveLostItsRecords(
-            boolean rebooted, String flushMessages, boolean isRefused) throws Exception {
+    @ValueSource(booleans = {true, false})
+    void aCommitIsRefusedOnlyIfAPartitionMayHaveLostItsRecords(boolean rebooted) throws Exception {
         start(3);
-        int coordinator = Clients.admin(cluster)
-                .describeTransactions(List.of("surviving"))
-                .description("surviving")
+        Map<String, String> flushMessages = Map.of("surviving", "1000", "abandoned", "1");
+        List<TestBroker> others = new ArrayList<>(cluster.brokers());
+        Clients.admin(cluster)
+                .describeTransactions(flushMessages.keySet())
+                .all()
                 .get()
-                .coordinatorId();
-        TestBroker other = cluster.broker(coordinator % 3 + 1);
-        cluster.createTopic("single", List.of(List.of(other.id())), Map.of("flush.messages", flushMessages));
+                .values()
+                .forEach(transaction -> others.remove(cluster.broker(transaction.coordinatorId())));
+        TestBroker other = others.get(0);
         IDS.forEach(id -> write(id, "open", 2));
-        KafkaProducer<String, String> producer = producers.get("surviving");
-        producer.send(new ProducerRecord<>("single", "open")).get();
+        for (String id : flushMessages.keySet()) {
+            String topic = "single-" + id;
+            cluster.createTopic(topic, List.of(List.of(other.id())), Map.of("flush.messages", flushMessages.get(id)));
+            producers.get(id).send(new ProducerRecord<>(topic, "open")).get();
+        }
 
         other.kill();
         if (rebooted) {
@@ -121,14 +124,14 @@ class LostTransactionsIT {
         other.start();
         IDS.forEach(id -> cluster.await(id, 0, PartitionCondition.fullyReplicated()));
 
-        producers.get("restarted").commitTransaction();
-        assertEnds("restarted", 2, "first", "open");
-        if (isRefused) {
-            assertThatThrownBy(producer::commitTransaction).isInstanceOf(ProducerFencedException.class);
-            assertEnds("surviving", 1, "first");
-        } else {
-            producer.commitTransaction();
-            assertEnds("surviving", 2, "first", "open");
+        for (String id : IDS) {
+            if (rebooted && id.equals("surviving")) {
+                assertThatThrownBy(producers.get(id)::commitTransaction).isInstanceOf(ProducerFencedException.class);
+                assertEnds(id, 1, "first");
+            } else {
+                producers.get(id).commitTransaction();
+                assertEnds(id, 2, "first", "open");
+            }
         }
     }
 
@@ -232,12 +235,12 @@ class LostTransactionsIT {
     private void assertEnds(String id, long offset, String... values) throws Exception {
         TopicPartition partition = new TopicPartition(id, 0);
         List<String> read = new ArrayList<>();
-        try (KafkaConsumer<String, String> consumer =
-                Clients.consumer(cluster.bootstrapServers(), Map.of("isolation.level", "read_committed"))) {
+        try (KafkaConsumer<String, String> consumer = Clients.consumer(
+                cluster.bootstrapServers(), Map.of("isolation.level", "read_committed", "fetch.max.wait.ms", "10"))) {
             consumer.assign(List.of(partition));
             consumer.seek(partition, 0);
             await().atMost(Duration.ofMinutes(1)).pollInSameThread().until(() -> {
-                consumer.poll(Duration.ofMillis(100)).forEach(record -> read.add(record.value()));
+                consumer.poll(Duration.ofMillis(20)).forEach(record -> read.add(record.value()));
                 return consumer.position(partition) == cluster.state(id, 0).highWatermark();
             });
         }

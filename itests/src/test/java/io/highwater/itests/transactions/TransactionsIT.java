@@ -23,7 +23,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
 /** Transactions of stock clients over three brokers. */
-@HighwaterCluster(brokers = 3)
+@HighwaterCluster(
+        brokers = 3,
+        config = {"transaction.state.log.num.partitions=3", "offsets.topic.num.partitions=3"})
 class TransactionsIT {
     private final HighwaterTestCluster cluster;
     private String topic = "";
@@ -132,7 +134,8 @@ class TransactionsIT {
 
     private KafkaConsumer<String, String> consumer() {
         return Clients.consumer(
-                cluster.bootstrapServers(), Map.of("group.id", topic, "isolation.level", "read_committed"));
+                cluster.bootstrapServers(),
+                Map.of("group.id", topic, "isolation.level", "read_committed", "fetch.max.wait.ms", "50"));
     }
 
     private List<String> read(int count) {
