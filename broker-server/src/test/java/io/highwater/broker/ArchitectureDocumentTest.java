@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -13,19 +14,31 @@ import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** A class that is renamed or removed must not stay in the map of the code, or in its recipes. */
 class ArchitectureDocumentTest {
     private static final Path PROJECT = Path.of("..");
     private static final Pattern CODE = Pattern.compile("`[^`\\n]+`");
-    private static final Pattern CLASS_NAME = Pattern.compile("\\b[A-Z]\\w*[a-z]\\w*");
+    private static final Pattern CLASS_NAME = Pattern.compile("[A-Z](?<!\\w.)\\w*[a-z]\\w*");
 
     /** A link such as {@code [`Class.method`][Class]}, with or without the method. */
     private static final Pattern SOURCE_LINK = Pattern.compile("\\[`\\w+(?:\\.(\\w+))?`]\\[(\\w+)]");
 
     private static final Pattern LINK_TARGET = Pattern.compile("(?m)^\\[(\\w+)]: (\\S+)$");
     private static final Pattern CLASS_IN_COMMENT = Pattern.compile("\\{@code ([A-Z]\\w*[a-z]\\w*)}");
+
+    private static final Set<String> NAMES_IN_THE_CODE = new HashSet<>();
+
+    @BeforeAll
+    static void readTheCode() throws IOException {
+        for (Path file : JavaSources.under("src")) {
+            if (!file.endsWith("package-info.java")) {
+                NAMES_IN_THE_CODE.addAll(classNames(Files.readString(file)));
+            }
+        }
+    }
 
     @Test
     void everyClassThatItNamesIsInTheCode() throws IOException {
@@ -36,7 +49,7 @@ class ArchitectureDocumentTest {
         Set<String> named = new TreeSet<>();
         CODE.matcher(document).results().forEach(code -> named.addAll(classNames(code.group())));
 
-        assertThat(named).hasSizeGreaterThan(100).isSubsetOf(namesInTheCode());
+        assertThat(named).hasSizeGreaterThan(100).isSubsetOf(NAMES_IN_THE_CODE);
     }
 
     @Test
@@ -70,17 +83,7 @@ class ArchitectureDocumentTest {
             }
         }
 
-        assertThat(named).isNotEmpty().isSubsetOf(namesInTheCode());
-    }
-
-    private static Set<String> namesInTheCode() throws IOException {
-        Set<String> names = new TreeSet<>();
-        for (Path file : JavaSources.under("src")) {
-            if (!file.endsWith("package-info.java")) {
-                names.addAll(classNames(Files.readString(file)));
-            }
-        }
-        return names;
+        assertThat(named).isNotEmpty().isSubsetOf(NAMES_IN_THE_CODE);
     }
 
     private static List<String> classNames(String text) {

@@ -11,10 +11,13 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaConstructorCall;
 import com.tngtech.archunit.core.domain.JavaMethodCall;
+import com.tngtech.archunit.core.domain.PackageMatcher;
 import com.tngtech.archunit.core.domain.properties.HasOwner;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
+import com.tngtech.archunit.library.dependencies.SliceAssignment;
+import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.highwater.broker.boot.HighwaterMain;
 import io.highwater.broker.cli.Commands;
 import io.highwater.broker.partition.LogMaintenance;
@@ -34,7 +37,9 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -53,6 +58,8 @@ import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.internals.KafkaThread;
 import org.apache.kafka.coordinator.group.GroupShardBuilder;
 import org.apache.kafka.raft.RaftClients;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -60,9 +67,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Which package may use which. Runs here because this module sees all others except the console. */
 class ArchitectureTest {
     private static final String ROOT = "io.highwater.";
-    private static final JavaClasses CLASSES = new ClassFileImporter()
-            .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-            .importPackages("io.highwater");
 
     private static final Map<String, List<String>> ALLOWED = readLayers();
 
@@ -77,6 +81,22 @@ class ArchitectureTest {
         "org.apache.kafka.storage..",
         "org.apache.kafka.server.."
     };
+
+    private static JavaClasses classes;
+
+    @BeforeAll
+    static void importClasses() throws IOException {
+        classes = new ClassFileImporter()
+                .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
+                .importUrls(
+                        Collections.list(ArchitectureTest.class.getClassLoader().getResources("io/highwater")));
+    }
+
+    /** They take about 200 MB, which each full collection in later tests would have to walk. */
+    @AfterAll
+    static void forgetClasses() {
+        classes = new ClassFileImporter().importClasses();
+    }
 
     @Test
     void replicationKnowsOnlyTheJdk() {
@@ -211,7 +231,7 @@ class ArchitectureTest {
 
     @Test
     void eachPackageHasARule() {
-        assertThat(CLASSES.stream()
+        assertThat(classes.stream()
                         .filter(type -> !type.getSimpleName().equals("package-info"))
                         .map(ArchitectureTest::layerOf)
                         .distinct())
@@ -220,11 +240,14 @@ class ArchitectureTest {
 
     @Test
     void aPackageUsesOnlyWhatItsRuleAllows() {
-        assertThat(CLASSES.stream()
+        Map<String, Set<String>> usable = new HashMap<>();
+        assertThat(classes.stream()
                         .filter(type -> !type.isEquivalentTo(HighwaterMain.class))
                         .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
                         .filter(use -> use.getTargetClass().getPackageName().startsWith(ROOT))
-                        .filter(use -> !usableBy(layerOf(use.getOriginClass())).contains(layerOf(use.getTargetClass())))
+                        .filter(use -> !usable.computeIfAbsent(
+                                        layerOf(use.getOriginClass()), ArchitectureTest::usableBy)
+                                .contains(layerOf(use.getTargetClass())))
                         .map(Dependency::getDescription))
                 .isEmpty();
     }
@@ -310,16 +333,32 @@ class ArchitectureTest {
 
     @Test
     void packagesHaveNoCycles() {
-        check(slices().matching(ROOT + "(**)")
-                .should()
-                .beFreeOfCycles()
-                .ignoreDependency(HighwaterMain.class, Commands.class));
+        checkNoCycles(ROOT + "(**)");
     }
 
     /** A folder of the broker is a layer, with all packages in it. */
     @Test
     void foldersHaveNoCycles() {
-        check(slices().matching(ROOT + "broker.(*)..")
+        checkNoCycles(ROOT + "broker.(*)..");
+    }
+
+    /** As {@code slices().matching}, which would compile the pattern anew for each dependency. */
+    private static void checkNoCycles(String pattern) {
+        PackageMatcher matcher = PackageMatcher.of(pattern);
+        SliceAssignment byPackage = new SliceAssignment() {
+            @Override
+            public SliceIdentifier getIdentifierOf(JavaClass type) {
+                return matcher.match(type.getPackageName())
+                        .map(match -> SliceIdentifier.of(match.getGroup(1)))
+                        .orElse(SliceIdentifier.ignore());
+            }
+
+            @Override
+            public String getDescription() {
+                return pattern;
+            }
+        };
+        check(slices().assignedFrom(byPackage)
                 .should()
                 .beFreeOfCycles()
                 .ignoreDependency(HighwaterMain.class, Commands.class));
@@ -349,28 +388,34 @@ class ArchitectureTest {
                 .callCodeUnitWhere(DescribedPredicate.describe("makes threads", ArchitectureTest::makesThreads)));
     }
 
+    /** Asks the JVM for supertypes, because the classes of libraries are not imported. */
     private static boolean makesThreads(JavaCall<?> call) {
         JavaClass owner = call.getTargetOwner();
         boolean isConstructor = call instanceof JavaConstructorCall;
         boolean makesPool = isConstructor
-                ? owner.getPackageName().equals("java.util.concurrent") && owner.isAssignableTo(ExecutorService.class)
+                ? owner.getPackageName().equals("java.util.concurrent")
+                        && ExecutorService.class.isAssignableFrom(owner.reflect())
                 : owner.isEquivalentTo(Executors.class) && call.getName().startsWith("new");
         boolean hasFactory = call.getTarget().getRawParameterTypes().stream()
                 .anyMatch(type -> type.isEquivalentTo(ThreadFactory.class));
         boolean isKafkas = owner.isEquivalentTo(KafkaThread.class)
                 && call.getOriginOwner().getPackageName().startsWith(ROOT + "broker.");
-        return isKafkas || (isConstructor && owner.isAssignableTo(Thread.class)) || (makesPool && !hasFactory);
+        return isKafkas
+                || (isConstructor && Thread.class.isAssignableFrom(owner.reflect()))
+                || (makesPool && !hasFactory);
     }
 
     /** Waits grow by Kafka's {@code ExponentialBackoff}. Only {@code replication}, which knows no library, has its own. */
     @ParameterizedTest
     @ValueSource(strings = {"storage", "control-plane", "coordination", "tiering", "broker-server"})
     void nobodyWritesABackOff(String module) throws IOException {
-        String wait = "\\w*(backoff|retry|pause|delay)\\w*";
-        Pattern doubling = Pattern.compile("(?i)2 \\* " + wait + "|" + wait + " (\\*=? 2|<<)");
+        String wait = "(backoff|retry|pause|delay)\\w*";
+        Pattern doubling = Pattern.compile("(?i)2 \\* \\w*" + wait + "|" + wait + " (\\*=? 2|<<)");
         try (Stream<Path> files = Files.walk(Path.of("..", module, "src/main/java"))) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
-                assertThat(Files.readAllLines(file)).as("%s", file).noneMatch(doubling.asPredicate());
+                assertThat(Files.readAllLines(file).stream().filter(line -> line.contains("2") || line.contains("<<")))
+                        .as("%s", file)
+                        .noneMatch(doubling.asPredicate());
             }
         }
     }
@@ -399,7 +444,7 @@ class ArchitectureTest {
     }
 
     private static void check(ArchRule rule) {
-        rule.allowEmptyShould(true).check(CLASSES);
+        rule.allowEmptyShould(true).check(classes);
     }
 
     private static Map<String, List<String>> readLayers() {
