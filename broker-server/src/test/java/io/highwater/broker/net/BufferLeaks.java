@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.util.ResourceLeakDetector;
+import java.lang.ref.ReferenceQueue;
+import java.lang.ref.WeakReference;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -25,21 +28,28 @@ public final class BufferLeaks implements AfterAllCallback {
     }
 
     @Override
-    public void afterAll(ExtensionContext context) {
+    public void afterAll(ExtensionContext context) throws InterruptedException {
         if (reports == null) {
             return;
         }
         try (LogLines leaks = reports) {
-            for (int i = 0; i < 3; i++) {
-                System.gc();
-                System.runFinalization();
-                // The detector reports only when the next buffer is allocated.
-                PooledByteBufAllocator.DEFAULT.directBuffer(16).release();
-            }
+            // One thread queues references, so those of the first collection are queued before any of the second.
+            collect();
+            collect();
+            // The detector reports only when the next buffer is allocated.
+            PooledByteBufAllocator.DEFAULT.directBuffer(16).release();
             assertThat(leaks.lines()).isEmpty();
         } finally {
             reports = null;
             ResourceLeakDetector.setLevel(USUAL_LEVEL);
         }
+    }
+
+    /** Returns when the JVM has begun to queue the references that a full collection has cleared. */
+    private static void collect() throws InterruptedException {
+        ReferenceQueue<Object> queue = new ReferenceQueue<>();
+        WeakReference<Object> garbage = new WeakReference<>(new Object(), queue);
+        System.gc();
+        assertThat(queue.remove(TimeUnit.MINUTES.toMillis(1))).isSameAs(garbage);
     }
 }
