@@ -194,7 +194,7 @@ class TlsListenerTest {
     @Test
     void largeRequestsAndResponsesPass() throws Exception {
         WireClient client = connect(alice);
-        byte[] records = new byte[5_000_000];
+        byte[] records = new byte[2 * (int) NetworkFixture.LIMIT_BYTES];
         new Random(7).nextBytes(records);
 
         client.send(1, Messages.produce(records), Messages.PRODUCE);

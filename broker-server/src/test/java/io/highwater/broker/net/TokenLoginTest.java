@@ -30,12 +30,12 @@ class TokenLoginTest {
     private static final String ALLOWED_URLS = "org.apache.kafka.sasl.oauthbearer.allowed.urls";
     private static final String PREFIX = "listener.name.plaintext.oauthbearer.";
 
-    private final KeyPair keys = newKeys();
+    private static final KeyPair KEYS = newKeys();
     private NetworkFixture network;
 
     @BeforeEach
     void start(@TempDir Path directory) throws IOException {
-        Path jwks = Files.writeString(directory.resolve("jwks.json"), jwks((RSAPublicKey) keys.getPublic()));
+        Path jwks = Files.writeString(directory.resolve("jwks.json"), jwks((RSAPublicKey) KEYS.getPublic()));
         String url = jwks.toUri().toString();
         System.setProperty(ALLOWED_URLS, url);
         network = new NetworkFixture(
@@ -94,7 +94,7 @@ class TokenLoginTest {
         String signed =
                 encoded("{\"alg\":\"RS256\",\"kid\":\"k\"}".getBytes(UTF_8)) + "." + encoded(claims.getBytes(UTF_8));
         Signature signature = Signature.getInstance("SHA256withRSA");
-        signature.initSign(keys.getPrivate());
+        signature.initSign(KEYS.getPrivate());
         signature.update(signed.getBytes(UTF_8));
         return signed + "." + encoded(signature.sign());
     }
