@@ -7,6 +7,7 @@ import io.highwater.broker.partition.Batches;
 import io.highwater.broker.partition.FollowerSide;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.replicas.recovery.PeerLog;
+import io.highwater.broker.replicas.recovery.sweep.InMemory;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.replication.EpochEnd;
 import io.highwater.replication.LeaderAnswer;
@@ -56,7 +57,7 @@ class GoodCopyTest {
             "internal.segment.bytes",
             "150");
 
-    @TempDir
+    @TempDir(factory = InMemory.class)
     Path data;
 
     private TestNode node;

@@ -3,6 +3,7 @@ package io.highwater.broker.replicas;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.highwater.broker.replicas.recovery.sweep.InMemory;
 import io.highwater.controlplane.TopicView;
 import io.highwater.storage.dir.AsideFiles;
 import io.highwater.storage.dir.FileTree;
@@ -30,7 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** A start deletes a renamed directory only if its records are elsewhere, or are not this broker's any more. */
 class LeftoverDirectoriesTest {
-    @TempDir
+    @TempDir(factory = InMemory.class)
     Path base;
 
     /** The live log beside a leftover with two records. */

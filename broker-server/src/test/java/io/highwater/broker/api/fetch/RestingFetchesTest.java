@@ -14,6 +14,7 @@ import io.highwater.broker.partition.Batches;
 import io.highwater.broker.partition.LeaderSide;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.replicas.TestNode;
+import io.highwater.broker.replicas.recovery.sweep.InMemory;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.controlplane.TopicView;
 import io.highwater.replication.health.FollowerLinks;
@@ -68,7 +69,7 @@ class RestingFetchesTest {
             Map.entry("a long time", leader -> leader.node.clock.advance(31_000)),
             Map.entry("a tick", leader -> leader.side().onTick())));
 
-    @TempDir
+    @TempDir(factory = InMemory.class)
     Path directory;
 
     @Test

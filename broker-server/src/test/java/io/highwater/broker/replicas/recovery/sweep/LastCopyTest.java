@@ -32,7 +32,7 @@ class LastCopyTest {
     private final Random random = new Random(1);
     private final Workload workload = new Workload(LogKind.PLAIN);
 
-    @TempDir
+    @TempDir(factory = InMemory.class)
     Path root;
 
     private SimulatedCluster cluster;
