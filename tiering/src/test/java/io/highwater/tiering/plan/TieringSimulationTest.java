@@ -61,12 +61,15 @@ class TieringSimulationTest {
 
         Lineage lineage() {
             List<LeaderEpoch> epochs = new ArrayList<>();
-            for (int offset = (int) start; offset < records.size(); offset++) {
-                if (offset == start || !records.get(offset).equals(records.get(offset - 1))) {
-                    epochs.add(new LeaderEpoch(records.get(offset), offset));
-                }
+            for (int offset = (int) start; offset < records.size(); offset = endOf(records.get(offset))) {
+                epochs.add(new LeaderEpoch(records.get(offset), offset));
             }
             return new Lineage(epochs, end());
+        }
+
+        /** The offset behind the last record of an epoch. */
+        private int endOf(int epoch) {
+            return -1 - Collections.binarySearch(records, epoch, (record, last) -> record <= last ? -1 : 1);
         }
 
         void restart(Replica leader, long offset) {
