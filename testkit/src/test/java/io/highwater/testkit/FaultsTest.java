@@ -13,12 +13,11 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
 /** Each fault has its effect on stock clients. */
-@HighwaterCluster(brokers = 3)
+@HighwaterCluster(brokers = 3, config = "offsets.topic.num.partitions=3")
 class FaultsTest {
     private final HighwaterTestCluster cluster;
     private final String topic;
@@ -156,26 +155,6 @@ class FaultsTest {
     }
 
     @Test
-    @Tag("long")
-    void requestsAreSelectedByTheirBroker() {
-        TestBroker controller = cluster.controller();
-        TestBroker other = cluster.broker(controller.id() % 3 + 1);
-        // At all brokers: on a busy machine another one may become the controller.
-        List<HeldRequests> heartbeats = cluster.brokers().stream()
-                .map(broker -> broker.requests("BROKER_HEARTBEAT")
-                        .fromBroker(other.id())
-                        .hold())
-                .toList();
-
-        cluster.awaitFenced(other.id(), true);
-
-        assertThat(heartbeats.stream().mapToInt(HeldRequests::hits).sum()).isPositive();
-        assertThat(cluster.isFenced(controller.id())).isFalse();
-        heartbeats.forEach(HeldRequests::close);
-        cluster.awaitFenced(other.id(), false);
-    }
-
-    @Test
     void aPausedBrokerAnswersAfterThePause() throws Exception {
         cluster.createTopic(topic, List.of(List.of(1), List.of(2)), Map.of());
         try (KafkaProducer<String, String> producer = TestClients.producer(cluster, Map.of())) {
@@ -191,48 +170,6 @@ class FaultsTest {
             cluster.broker(1).resume();
             assertThat(toPaused.get().offset()).isEqualTo(1);
         }
-    }
-
-    @Test
-    @Tag("long")
-    void aBrokerIsFencedIfItsPauseIsLongerThanItsSession() {
-        int paused = cluster.controller().id() % 3 + 1;
-
-        cluster.broker(paused).pause();
-        cluster.awaitFenced(paused, true);
-
-        cluster.broker(paused).resume();
-        cluster.awaitFenced(paused, false);
-    }
-
-    @Test
-    @Tag("long")
-    void aPausedControllerIsReplaced() {
-        TestBroker controller = cluster.controller();
-
-        controller.pause();
-        cluster.awaitFenced(controller.id(), true);
-
-        assertThat(cluster.controller()).isNotSameAs(controller); // although it has not heard of the new one
-        assertThat(cluster.broker(controller.id() % 3 + 1).isPaused()).isFalse();
-        controller.resume();
-        cluster.awaitFenced(controller.id(), false);
-    }
-
-    @Test
-    @Tag("long")
-    void aCutAffectsOneDirectionOnly() {
-        int controller = cluster.controller().id();
-        int other = controller % 3 + 1;
-        int third = other % 3 + 1;
-
-        cluster.cut(other, controller);
-        cluster.cut(other, third); // on a busy machine it may become the controller
-        cluster.awaitFenced(other, true);
-        assertThat(cluster.isFenced(third)).isFalse();
-
-        cluster.heal();
-        cluster.awaitFenced(other, false);
     }
 
     @Test

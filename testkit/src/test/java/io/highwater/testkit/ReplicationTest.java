@@ -21,7 +21,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
 /** Replication between three brokers, step by step. */
-@HighwaterCluster(brokers = 3, config = "replica.lag.time.max.ms=3000")
+@HighwaterCluster(
+        brokers = 3,
+        config = {"replica.lag.time.max.ms=3000", "offsets.topic.num.partitions=3"})
 class ReplicationTest {
     private static final Map<String, Object> ONE_BATCH = Map.of("acks", "all", "linger.ms", 200);
 

@@ -18,7 +18,7 @@ class SnapshotTest {
     private static final String LARGE = "x".repeat(600_000);
 
     @Test
-    @HighwaterCluster(brokers = 3)
+    @HighwaterCluster(brokers = 3, config = "offsets.topic.num.partitions=3")
     void aSnapshotIsRestoredAgainAndAgain(HighwaterTestCluster cluster) {
         cluster.createTopic("orders", List.of(List.of(1, 2, 3)), SMALL_SEGMENTS);
         TestClients.write(cluster, "orders", "a", LARGE, LARGE, "b");
