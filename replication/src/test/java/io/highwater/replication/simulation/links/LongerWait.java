@@ -29,7 +29,10 @@ enum LongerWait {
      * only once a second, while without that their fetches wait there already. And after the links return, it hands over
      * only when the others have been well for a second.
      */
-    HUNG_DISK_ADDS_A_SECOND;
+    HUNG_DISK_ADDS_A_SECOND,
+
+    /** The same wait before a hand-over, for a broker with a full disk that rejoins first when long broken links return. */
+    FULL_DISK_ADDS_A_SECOND;
 
     /** The longest pause between two attempts to connect: a link that returns is used up to so much later. */
     static final long TOLERANCE_MS = 1_000;
@@ -60,6 +63,10 @@ enum LongerWait {
                         && scenario.isBefore()
                         && isNoWorseInAll;
             case HUNG_DISK_ADDS_A_SECOND -> scenario.second() == Second.HUNG_DISK && longerMs <= 3 * TOLERANCE_MS / 2;
+            case FULL_DISK_ADDS_A_SECOND ->
+                scenario.second() == Second.FULL_DISK
+                        && scenario.lastsMs() >= 50_000
+                        && longerMs <= 3 * TOLERANCE_MS / 2;
         };
     }
 }
