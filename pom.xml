@@ -111,6 +111,7 @@
       <id>mutation</id>
       <properties>
         <groups>mutation</groups>
+        <test.compiler.level>4</test.compiler.level>
         <test.skipped.tag />
       </properties>
     </profile>
@@ -337,6 +338,7 @@
     <!-- What a test prints goes to target/test-output, and is shown only if it fails. -->
     <test.quiet>true</test.quiet>
     <coverage.agent />
+    <!-- The optimising compiler, level 4, pays only in runs of several minutes. -->
     <test.compiler.level>1</test.compiler.level>
     <!-- Assertions are on, so that every invariant is checked. -->
     <test.jvm>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.compiler.level} -Dio.netty.leakDetection.level=advanced

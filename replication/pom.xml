@@ -12,11 +12,6 @@
   <name>Highwater replication</name>
   <description>What a replica decides: log end offset, high watermark, in-sync replicas, epochs, truncation.</description>
 
-  <properties>
-    <!-- The simulations run little code for long, so the optimising compiler pays. -->
-    <test.compiler.level>4</test.compiler.level>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.highwater</groupId>

@@ -1,4 +1,4 @@
-package io.highwater.broker.replicas.recovery.sweep;
+package io.highwater.harness;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -8,7 +8,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.io.TempDirFactory;
 
 /**
- * For sweeps that flush and delete thousands of files, and make their own faults: a folder in memory, if the system has
+ * For tests that flush and delete thousands of files, and make their own faults: a folder in memory, if the system has
  * room there. On a disk they would spend most of their time waiting.
  */
 public final class InMemory implements TempDirFactory {
@@ -18,8 +18,8 @@ public final class InMemory implements TempDirFactory {
     /** The caller deletes it. */
     public static Path newDirectory() throws IOException {
         return Files.isWritable(MEMORY) && MEMORY.toFile().getUsableSpace() >= MIN_FREE_BYTES
-                ? Files.createTempDirectory(MEMORY, "highwater-sweep")
-                : Files.createTempDirectory("highwater-sweep");
+                ? Files.createTempDirectory(MEMORY, "highwater-test")
+                : Files.createTempDirectory("highwater-test");
     }
 
     @Override

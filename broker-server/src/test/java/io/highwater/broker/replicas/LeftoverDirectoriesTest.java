@@ -3,8 +3,8 @@ package io.highwater.broker.replicas;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.highwater.broker.replicas.recovery.sweep.InMemory;
 import io.highwater.controlplane.TopicView;
+import io.highwater.harness.InMemory;
 import io.highwater.storage.dir.AsideFiles;
 import io.highwater.storage.dir.FileTree;
 import io.highwater.storage.dir.PartitionMetadata;

@@ -3,8 +3,8 @@ package io.highwater.storage.compaction;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.highwater.harness.InMemory;
 import io.highwater.storage.log.BackgroundTasks;
-import io.highwater.storage.log.InMemory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

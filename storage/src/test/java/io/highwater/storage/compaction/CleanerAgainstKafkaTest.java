@@ -2,11 +2,11 @@ package io.highwater.storage.compaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.harness.InMemory;
 import io.highwater.storage.damage.SegmentReader;
 import io.highwater.storage.damage.StoppedLogCheck;
 import io.highwater.storage.damage.StoredOffsets;
 import io.highwater.storage.log.AppendOrigin;
-import io.highwater.storage.log.InMemory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

@@ -2,7 +2,7 @@ package io.highwater.storage.compaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.highwater.storage.log.InMemory;
+import io.highwater.harness.InMemory;
 import io.highwater.storage.segment.SegmentFiles;
 import java.io.IOException;
 import java.nio.file.Files;

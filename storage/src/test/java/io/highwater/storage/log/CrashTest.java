@@ -2,6 +2,7 @@ package io.highwater.storage.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.harness.InMemory;
 import io.highwater.storage.epoch.LeaderEpochHistory;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -3,6 +3,7 @@ package io.highwater.storage.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.highwater.harness.InMemory;
 import io.highwater.storage.damage.DamagedReadException;
 import io.highwater.storage.segment.AbortedTxn;
 import io.highwater.storage.segment.SegmentFiles;

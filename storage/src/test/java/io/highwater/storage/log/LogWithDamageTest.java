@@ -6,6 +6,7 @@ import static io.highwater.storage.log.LogFixture.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.highwater.harness.InMemory;
 import io.highwater.storage.damage.DamagedReadException;
 import io.highwater.storage.damage.KnownDamage;
 import io.highwater.storage.segment.TimestampedOffset;

@@ -2,6 +2,7 @@ package io.highwater.storage.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.harness.InMemory;
 import io.highwater.storage.segment.LogSlice;
 import io.highwater.storage.segment.TimestampedOffset;
 import java.io.IOException;

@@ -8,6 +8,7 @@ import io.highwater.broker.partition.Isolation;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.replicas.recovery.sweep.Vandal.Place;
 import io.highwater.controlplane.PartitionView;
+import io.highwater.harness.InMemory;
 import io.highwater.replication.recovery.ReplicaRecovery.State;
 import io.highwater.storage.dir.FileTree;
 import java.io.IOException;

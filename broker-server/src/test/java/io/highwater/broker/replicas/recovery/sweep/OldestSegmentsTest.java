@@ -3,6 +3,7 @@ package io.highwater.broker.replicas.recovery.sweep;
 import static io.highwater.broker.replicas.recovery.sweep.SimulatedController.NODES;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.harness.InMemory;
 import io.highwater.storage.dir.AsideFiles;
 import io.highwater.storage.segment.SegmentFiles;
 import java.io.IOException;

@@ -2,10 +2,10 @@ package io.highwater.broker.replicas.recovery.sweep;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import io.highwater.harness.InMemory;
 import io.highwater.storage.dir.FileTree;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -29,10 +29,7 @@ public final class Sweep implements LongFunction<String>, Closeable {
 
     /** Works in memory if the system has a file system there: each case flushes about a hundred files. */
     public Sweep() throws IOException {
-        Path memory = Path.of("/dev/shm");
-        root = Files.isWritable(memory)
-                ? Files.createTempDirectory(memory, "highwater-sweep")
-                : Files.createTempDirectory("highwater-sweep");
+        root = InMemory.newDirectory();
         log.setLevel(Level.toLevel(System.getProperty("highwater.log.level"), Level.OFF));
     }
 
