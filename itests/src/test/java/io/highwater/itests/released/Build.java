@@ -42,6 +42,11 @@ record Build(Path home, List<Path> classPath) {
         }
     }
 
+    /** Whether the test's JVM can run it. */
+    boolean isCurrent() {
+        return equals(current());
+    }
+
     /** The main class with these arguments. */
     ProcessBuilder main(List<String> arguments) {
         return java(classPath, "io.highwater.broker.boot.HighwaterMain", arguments);

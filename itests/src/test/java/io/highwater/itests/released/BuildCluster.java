@@ -1,15 +1,25 @@
 package io.highwater.itests.released;
 
+import io.highwater.broker.boot.Broker;
+import io.highwater.broker.boot.StopRequest;
+import io.highwater.broker.config.BrokerConfig;
 import io.highwater.itests.rig.NodeProcess;
 import io.highwater.itests.rig.ProcessCluster;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
+import org.jspecify.annotations.Nullable;
 
 /** Nodes of a {@link Build}. Their files are small, contain no absolute path, and do not expire. */
 final class BuildCluster extends ProcessCluster {
+    private final Build build;
+
+    /** Node 1, while it runs in this JVM. */
+    private @Nullable Broker first;
+
     /** Starts nothing. */
     BuildCluster(Build build, Path directory) {
         super(in(directory)
@@ -36,6 +46,7 @@ final class BuildCluster extends ProcessCluster {
                     highwater.step.enabled=true
                     highwater.metrics.dialects=j,ke,c,r,b,rp
                     """, "highwater.cluster.id=" + CLUSTER_ID));
+        this.build = build;
     }
 
     static ConditionFactory eventually() {
@@ -45,14 +56,51 @@ final class BuildCluster extends ProcessCluster {
                 .pollInSameThread();
     }
 
-    /** Node 1, the only controller. Returns when it serves. */
-    NodeProcess startFirst(Map<String, String> moreSettings) {
+    /** Node 1, the only controller: in this JVM, unless it is of a release. Returns when it serves. */
+    NodeProcess startFirst(Map<String, String> moreSettings) throws IOException {
+        if (!build.isCurrent()) {
+            return startFirstAsProcess(moreSettings);
+        }
+        NodeProcess node = node(1);
+        node.addSettings(moreSettings);
+        BrokerConfig config = BrokerConfig.load(
+                node.settingsFile(), Map.of("log.dirs", node.data().toString()));
+        first = Broker.start(config, "a test", new StopRequest());
+        return node;
+    }
+
+    NodeProcess startFirstAsProcess(Map<String, String> moreSettings) {
         return serving(node(1), moreSettings);
+    }
+
+    void stopFirst() {
+        if (first == null) {
+            node(1).stop();
+        } else {
+            first.stop();
+            first = null;
+        }
+    }
+
+    /** Does nothing if it does not run. */
+    void killFirst() {
+        if (first == null) {
+            node(1).close();
+        } else {
+            first.kill();
+            first = null;
+        }
     }
 
     /** Returns when it serves. */
     NodeProcess startBroker(Map<String, String> moreSettings) {
         return serving(addBroker(), moreSettings);
+    }
+
+    @Override
+    public void close() {
+        super.close();
+        killFirst();
     }
 
     private static NodeProcess serving(NodeProcess node, Map<String, String> moreSettings) {

@@ -2,6 +2,7 @@ package io.highwater.itests.released;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.broker.cli.CommandRun;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -46,14 +47,14 @@ final class CommandLine {
     String ask(String address, String... words) {
         List<String> arguments = new ArrayList<>(List.of(words));
         arguments.addAll(List.of("--bootstrap-server", address));
-        return output(build.main(arguments));
+        return java(arguments.toArray(String[]::new));
     }
 
     /** The members of all lines that a command prints with {@code --json}. It must succeed. */
     JsonObject json(String... words) {
         List<String> arguments = new ArrayList<>(List.of(words));
         arguments.add("--json");
-        String output = output(build.main(arguments));
+        String output = java(arguments.toArray(String[]::new));
         JsonObject all = new JsonObject();
         output.lines().filter(line -> line.startsWith("{")).forEach(line -> all.mergeIn(new JsonObject(line)));
         assertThat(all.fieldNames()).as(output).isNotEmpty().doesNotContain("error");
@@ -160,6 +161,10 @@ final class CommandLine {
     }
 
     private String java(String... arguments) {
+        if (build.isCurrent()) {
+            CommandRun run = CommandRun.of(arguments);
+            return run.out() + run.err();
+        }
         return output(build.main(List.of(arguments)));
     }
 

@@ -106,8 +106,15 @@ final class QueueAndTier {
     /** The values that the share group gets until it has at least so many. */
     static List<String> receive(String address, int count) {
         List<String> values = new ArrayList<>();
-        Map<String, Object> settings =
-                Map.of("bootstrap.servers", address, "group.id", GROUP, "share.acknowledgement.mode", "explicit");
+        Map<String, Object> settings = Map.of(
+                "bootstrap.servers",
+                address,
+                "group.id",
+                GROUP,
+                "share.acknowledgement.mode",
+                "explicit",
+                "fetch.max.wait.ms",
+                "10");
         try (var consumer = new KafkaShareConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
             consumer.subscribe(List.of(QUEUE));
             eventually().until(() -> {

@@ -3,11 +3,7 @@ package io.highwater.itests.released;
 import static io.highwater.itests.released.BuildCluster.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.highwater.broker.boot.Broker;
-import io.highwater.broker.boot.StopRequest;
-import io.highwater.broker.config.BrokerConfig;
 import io.highwater.itests.rig.Clients;
-import io.highwater.itests.rig.NodeProcess;
 import io.highwater.itests.rig.StoppedLogs;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,7 +16,6 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,9 +26,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("long")
 class ReleasedDataIT {
     @TempDir
-    Path directory;
-
-    @TempDir
     Path store;
 
     static Stream<Arguments> directories() throws IOException {
@@ -43,27 +35,24 @@ class ReleasedDataIT {
     @ParameterizedTest(name = "{0}, {1}")
     @MethodSource("directories")
     void opensWhole(Release release, String end, @TempDir Path scratch) throws Exception {
-        Archives.unpack(release.file(end + ".zip"), directory);
-        PowerLoss.reboot(directory); // so that the machine which has recorded it is no special case
-        StoppedLogs.assertUndamaged(directory);
-        List<String> expected = Files.readAllLines(release.file(end + ".txt"));
-        NodeProcess node = new BuildCluster(Build.current(), scratch).node(1); // only for its settings
-        String address = node.address();
-        Map<String, String> settings =
-                Utils.propsToStringMap(Utils.loadProps(node.settingsFile().toString()));
-        settings.put("log.dirs", directory.toString());
-        settings.put("highwater.http.port", "-1");
+        try (BuildCluster cluster = new BuildCluster(Build.current(), scratch)) {
+            Path directory = cluster.data(1);
+            Archives.unpack(release.file(end + ".zip"), directory);
+            PowerLoss.reboot(directory); // so that the machine which has recorded it is no special case
+            StoppedLogs.assertUndamaged(directory);
+            List<String> expected = Files.readAllLines(release.file(end + ".txt"));
+            boolean hasTier = Files.exists(release.file(end + "-store.zip"));
+            if (hasTier) {
+                QueueAndTier.unpackStore(release, end, store);
+                cluster.node(1).addSettings(QueueAndTier.settings(store));
+            }
+            boolean hasDrain = UnfinishedDrain.isOffered(release.commands());
+            Path claim = QueueAndTier.claim(store);
+            long claimed = hasDrain ? QueueAndTier.countOf(claim) : 0;
 
-        boolean hasTier = Files.exists(release.file(end + "-store.zip"));
-        if (hasTier) {
-            QueueAndTier.unpackStore(release, end, store);
-            settings.putAll(QueueAndTier.settings(store));
-        }
-        boolean hasDrain = UnfinishedDrain.isOffered(release.commands());
-        Path claim = QueueAndTier.claim(store);
-        long claimed = hasDrain ? QueueAndTier.countOf(claim) : 0;
-        Broker broker = Broker.start(BrokerConfig.of(settings), "a test", new StopRequest());
-        try {
+            String address =
+                    cluster.startFirst(Map.of("highwater.http.port", "-1")).address();
+
             Set<String> content = StoredContent.of(address, true);
             if (hasDrain) {
                 eventually().alias("the broker continues its claim").until(() -> QueueAndTier.countOf(claim) > claimed);
@@ -74,8 +63,7 @@ class ReleasedDataIT {
             if (hasTier) {
                 assertThat(QueueAndTier.receive(address, 1)).containsOnly(QueueAndTier.UNFINISHED);
             }
-        } finally {
-            broker.stop();
+            cluster.stopFirst();
         }
     }
 

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.itests.released.IdsInDoubt.Holder;
 import io.highwater.itests.rig.Clients;
-import io.highwater.itests.rig.NodeProcess;
 import io.highwater.itests.rig.RawRequests;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -32,8 +31,7 @@ class ReleasedIdsInDoubtIT {
     void formerHoldersStayFencedWhileNewProducersCommit(Release release, @TempDir Path directory) throws Exception {
         List<Holder> holders = new ArrayList<>(IdsInDoubt.holders(release));
         try (BuildCluster cluster = new BuildCluster(Build.current(), directory)) {
-            NodeProcess node = cluster.node(1);
-            Archives.unpack(release.file(IdsInDoubt.DATA), node.data());
+            Archives.unpack(release.file(IdsInDoubt.DATA), cluster.data(1));
             String address = cluster.startFirst(Map.of()).address();
             cluster.admin().listConsumerGroupOffsets("readers").all().get(); // creates the topic of groups
 
@@ -44,7 +42,7 @@ class ReleasedIdsInDoubtIT {
                     .noneMatch(former -> former.producerId() == next.producerId());
             holders.subList(0, 2).forEach(former -> assertFenced(address, former));
             holders.add(next);
-            for (Runnable end : List.<Runnable>of(node::stop, node::kill)) {
+            for (Runnable end : List.<Runnable>of(cluster::stopFirst, cluster::killFirst)) {
                 end.run();
                 cluster.startFirst(Map.of());
                 List<Holder> newest = List.of(

@@ -80,7 +80,8 @@ final class RunningSurface {
             throws Exception {
         Map<String, String> more = hasTier ? QueueAndTier.settings(directory.resolve("store")) : Map.of();
         try (BuildCluster cluster = new BuildCluster(build, directory);
-                Workload workload = new Workload(cluster.startFirst(more).address(), allFeatures, hasTier)) {
+                Workload workload =
+                        new Workload(cluster.startFirstAsProcess(more).address(), allFeatures, hasTier)) {
             NodeProcess leader = cluster.node(1);
             RunningSurface surface = new RunningSurface(leader);
             surface.get("/metrics"); // some meters count from the first scrape on

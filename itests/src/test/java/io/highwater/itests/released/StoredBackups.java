@@ -89,7 +89,7 @@ final class StoredBackups {
                 }
             }
             surface.get(node.http("/metrics"));
-            node.stop();
+            cluster.stopFirst();
             Archives.pack(node.data(), archives.resolve(ORIGINAL));
             String file = node.settingsFile().toString();
             run("backup list", "-c", file);
