@@ -15,6 +15,9 @@ import org.apache.kafka.common.utils.Utils;
 
 /** A copy in memory of all that is in some directories, but their lock files. */
 record DiskImage(List<Path> roots, SortedSet<Path> folders, SortedMap<Path, ByteBuffer> files) {
+    /** For a node whose directories are copied: an open index has 10 MiB otherwise. */
+    static final String SMALL_INDEXES = "log.index.size.max.bytes=4096";
+
     static DiskImage of(List<Path> roots) throws IOException {
         DiskImage image = new DiskImage(roots, new TreeSet<>(), new TreeMap<>());
         for (Path root : roots.stream().filter(Files::exists).toList()) {
@@ -29,11 +32,6 @@ record DiskImage(List<Path> roots, SortedSet<Path> folders, SortedMap<Path, Byte
             }
         }
         return image;
-    }
-
-    /** Gives up its own copy of each file that the other has too. An open index has 10 MiB. */
-    void shareFilesWith(DiskImage other) {
-        other.files.forEach((file, bytes) -> files.replace(file, bytes, bytes));
     }
 
     boolean isEmpty() {

@@ -7,6 +7,7 @@ import io.highwater.broker.boot.StartRefusedException;
 import io.highwater.itests.rig.Clients;
 import io.highwater.itests.rig.NodeProcess;
 import io.highwater.itests.rig.Program;
+import io.highwater.testkit.HighwaterTestCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -39,25 +41,25 @@ class RestoreKillsIT {
 
     private static final List<DiskImage> halves = new ArrayList<>();
     private static DiskImage whole;
-    private static BackedUpShop site;
+    private static List<String> orders;
     private static RestoredNodes restored;
     private static String id;
 
     @BeforeAll
     static void restoreStepByStep(@TempDir Path directory) throws Exception {
-        site = new BackedUpShop(directory, 1, Map.of());
-        site.shop.awaitCommitAndCompaction();
-        id = site.backUp();
-        restored = site.newNode();
+        BackupCommands commands =
+                new BackupCommands(Map.of("highwater.backup.store", "file:" + directory.resolve("store")));
+        backUpAShop(commands);
+        restored = new RestoredNodes(directory, 1, RestoredNodes.Quorum.DYNAMIC, commands);
         List<Path> disks = List.of(restored.data(1), restored.data(1).resolveSibling("data-2"));
-        restored.node(1).addSettings("log.dirs=" + disks.get(0) + "," + disks.get(1));
+        restored.node(1).addSettings("log.dirs=" + disks.get(0) + "," + disks.get(1), DiskImage.SMALL_INDEXES);
         Path output = directory.resolve("restore.log");
         try (SteppedCommand command =
                 new SteppedCommand(restored.restoreCommand(id, restored.node(1)), FILE_OPERATIONS, output)) {
             while (command.step()) {
                 DiskImage image = DiskImage.of(disks);
                 if (!image.isEmpty() && !halves.contains(image)) {
-                    halves.forEach(image::shareFilesWith);
+
                     halves.add(image);
                 }
             }
@@ -79,7 +81,6 @@ class RestoreKillsIT {
     static void stop() {
         halves.clear();
         restored.close();
-        site.close();
     }
 
     @Test
@@ -98,7 +99,7 @@ class RestoreKillsIT {
             assertThat(again.segments()).isEqualTo(whole.segments());
         }
         restored.startHighwater();
-        assertThat(Clients.readCommittedValues(restored.servers(), Shop.ORDERS)).isEqualTo(site.shop.orders());
+        assertThat(Clients.readCommittedValues(restored.servers(), Shop.ORDERS)).isEqualTo(orders);
     }
 
     /** Kafka takes seconds to refuse, so it gets only the most complete half for each set of its meta.properties. */
@@ -118,6 +119,20 @@ class RestoreKillsIT {
         }
         // It does not say why it ends, so this shows that the reason was the half.
         restored.startKafka();
-        assertThat(Clients.readCommittedValues(restored.servers(), Shop.ORDERS)).isEqualTo(site.shop.orders());
+        assertThat(Clients.readCommittedValues(restored.servers(), Shop.ORDERS)).isEqualTo(orders);
+    }
+
+    private static void backUpAShop(BackupCommands commands) throws ExecutionException, InterruptedException {
+        HighwaterTestCluster.Builder builder = HighwaterTestCluster.builder().brokers(1);
+        Shop.SETTINGS.forEach(builder::config);
+        commands.store().forEach(builder::config);
+        try (HighwaterTestCluster cluster = builder.start();
+                Shop shop = new Shop(Clients.admin(cluster), cluster.bootstrapServers(), 1)) {
+            shop.order();
+            BackupCommands.backUp(cluster.bootstrapServers()); // so that the orders have two pieces
+            shop.awaitCommitAndCompaction();
+            id = BackupCommands.backUp(cluster.bootstrapServers());
+            orders = shop.orders();
+        }
     }
 }
