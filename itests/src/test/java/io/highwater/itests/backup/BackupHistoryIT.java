@@ -13,20 +13,19 @@ import io.highwater.itests.rig.Clients;
 import io.highwater.storage.dir.FileTree;
 import io.highwater.testkit.HighwaterTestCluster;
 import io.vertx.core.json.JsonObject;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A cluster expires the backups that it continues, and no others with its id. */
@@ -39,9 +38,10 @@ class BackupHistoryIT extends WithBackupStore {
         RESTORED
     }
 
+    /** Those that a cluster continues follow each other. Each of the others begins with the same disks and store. */
     enum Event {
-        RESTART(true),
         KILL(true),
+        RESTART(true),
         ALL_TOPICS_DELETED(true),
         DISKS_LOST(false),
         DISKS_LOST_AND_SAME_TOPICS_MADE(false),
@@ -56,70 +56,76 @@ class BackupHistoryIT extends WithBackupStore {
         }
     }
 
-    static Stream<Arguments> cases() {
-        return Stream.of(Origin.values())
-                .flatMap(origin -> Stream.of(Event.values()).map(event -> Arguments.of(origin, event)));
-    }
+    /** The cluster's newest backup, and all that the store had with it. */
+    private record Stored(String id, DiskImage store) {}
 
-    @ParameterizedTest(name = "{0}, then {1}")
-    @MethodSource("cases")
-    void aBackupExpiresOnlyIfTheClusterContinuesIt(Origin origin, Event event) throws Exception {
+    @ParameterizedTest
+    @EnumSource
+    void aBackupExpiresOnlyIfTheClusterContinuesIt(Origin origin) throws Exception {
         String older = backUpAnotherCluster();
         try (RestoredNodes nodes = node("cluster")) {
-            if (event == Event.METADATA_LOST) {
-                nodes.node(1)
-                        .addSettings(Map.of(
-                                "metadata.log.dir", root.resolve("metadata").toString()));
-            }
+            Path metadata = root.resolve("metadata");
+            List<Path> disks = List.of(nodes.data(1), metadata);
+            nodes.node(1).addSettings("metadata.log.dir=" + metadata, DiskImage.SMALL_INDEXES);
             if (origin == Origin.RESTORED) {
                 nodes.restore(older);
             }
             nodes.startHighwater();
             write(nodes);
             nodes.stopHighwater(1);
-            Path data = nodes.data(1);
-            DiskImage copy = DiskImage.of(List.of(data));
+            DiskImage olderCopy = DiskImage.of(disks);
             nodes.startHighwater();
             write(nodes);
-            if (event == Event.OLDER_COPY_OF_THE_DISKS) {
-                lengthenMetadataLog(nodes);
-            }
-            String good = BackupCommands.backUp(nodes.servers());
+            Stored first = stored(BackupCommands.backUp(nodes.servers()));
+            lengthenMetadataLog(nodes);
+            Stored later = stored(BackupCommands.backUp(nodes.servers()));
+            nodes.killHighwater();
+            DiskImage logs = DiskImage.of(List.of(nodes.data(1)));
 
-            if (event == Event.ALL_TOPICS_DELETED) {
-                nodes.admin().deleteTopics(List.of("orders")).all().get();
-            } else {
-                if (event == Event.RESTART) {
-                    nodes.stopHighwater(1);
+            for (Event event : Event.values()) {
+                Stored good = event == Event.OLDER_COPY_OF_THE_DISKS ? later : first;
+                if (!event.continues) {
+                    nodes.killHighwater();
+                    for (Path disk : disks) {
+                        FileTree.delete(disk);
+                    }
+                    good.store().putBack();
                 }
-                nodes.killHighwater();
                 switch (event) {
-                    case RESTART, KILL -> {}
-                    case OLDER_COPY_OF_THE_DISKS -> copy.putBack();
+                    case KILL, DISKS_LOST, DISKS_LOST_AND_SAME_TOPICS_MADE -> {}
+                    case RESTART -> nodes.stopHighwater(1);
+                    case ALL_TOPICS_DELETED ->
+                        nodes.admin().deleteTopics(List.of("orders")).all().get();
                     case METADATA_LOST -> {
-                        FileTree.delete(root.resolve("metadata"));
+                        logs.putBack();
                         Broker.format(BrokerConfig.load(nodes.node(1).settingsFile(), Map.of()));
                     }
-                    default -> FileTree.delete(data);
+                    case OLDER_COPY_OF_THE_DISKS -> olderCopy.putBack();
+                    case RESTORED_FROM_AN_OLDER_BACKUP -> nodes.restore(older);
                 }
-                if (event == Event.RESTORED_FROM_AN_OLDER_BACKUP) {
-                    nodes.restore(older);
+                if (event != Event.ALL_TOPICS_DELETED) {
+                    nodes.startHighwater();
                 }
-                nodes.startHighwater();
-            }
-            if (event == Event.DISKS_LOST_AND_SAME_TOPICS_MADE) {
-                write(nodes);
-            }
-            CommandRun first = tryBackup(nodes.servers());
-            String last = BackupCommands.backUp(nodes.servers());
+                if (event == Event.DISKS_LOST_AND_SAME_TOPICS_MADE) {
+                    write(nodes);
+                }
 
-            assertThat(commands().ids())
-                    .containsExactlyInAnyOrderElementsOf(
-                            event.continues ? List.of(older, last) : List.of(older, good, last));
-            commands().ids().forEach(commands()::verify);
-            assertThat(resultOf(first).getString("history").equals(good)).isEqualTo(event.continues);
-            assertThat(first.err().contains("does not continue the backup " + good))
-                    .isNotEqualTo(event.continues);
+                CommandRun next = tryBackup(nodes.servers());
+                String last = BackupCommands.backUp(nodes.servers());
+
+                List<String> ids = commands().ids();
+                assertThat(ids)
+                        .as("the backups after %s", event)
+                        .containsExactlyInAnyOrderElementsOf(
+                                event.continues ? List.of(older, last) : List.of(older, good.id(), last));
+                ids.forEach(commands()::verify);
+                assertThat(resultOf(next).getString("history").equals(first.id()))
+                        .as("%s: %s", event, next)
+                        .isEqualTo(event.continues);
+                assertThat(next.err().contains("does not continue the backup " + (event.continues ? "" : good.id())))
+                        .as("%s: %s", event, next)
+                        .isNotEqualTo(event.continues);
+            }
         }
     }
 
@@ -147,29 +153,22 @@ class BackupHistoryIT extends WithBackupStore {
     }
 
     /** Nothing shows whether the records have outlived all disks. */
-    @ParameterizedTest
-    @ValueSource(ints = {2, 3})
-    void aClusterGoesOnWhileItHasOneOfItsDisks(int replaced) {
+    @Test
+    void aClusterGoesOnWhileItHasOneOfItsDisks() throws Exception {
         try (HighwaterTestCluster cluster =
                 cluster(3).config("highwater.backup.keep", "1").start()) {
             fill(cluster, "orders", 1);
-            backUp(cluster);
-            for (int id = 1; id <= replaced; id++) {
-                cluster.broker(id).stop();
-                cluster.broker(id).wipe();
-                cluster.broker(id).start();
-                cluster.awaitSameMetadata();
-                await().until(() -> Clients.described(Clients.admin(cluster), "orders")
-                                .get(0)
-                                .isr()
-                                .size()
-                        == 3);
+            Stored first = stored(backUp(cluster).getString("id"));
+            replaceDisk(cluster, 1);
+            for (int replaced = 2; replaced <= 3; replaced++) {
+                first.store().putBack();
+                replaceDisk(cluster, replaced);
+
+                JsonObject next = backUp(cluster);
+
+                assertThat(next.getLong("uploadedBytes") == 0).isEqualTo(replaced < 3);
+                assertThat(commands().ids()).contains(next.getString("id")).hasSize(replaced < 3 ? 1 : 2);
             }
-
-            JsonObject next = backUp(cluster);
-
-            assertThat(next.getLong("uploadedBytes") == 0).isEqualTo(replaced < 3);
-            assertThat(commands().ids()).contains(next.getString("id")).hasSize(replaced < 3 ? 1 : 2);
         }
     }
 
@@ -226,6 +225,19 @@ class BackupHistoryIT extends WithBackupStore {
             commands().expire(1);
             assertThat(commands().ids()).containsExactly(next);
         }
+    }
+
+    private Stored stored(String id) throws IOException {
+        return new Stored(id, DiskImage.of(List.of(root.resolve("store"))));
+    }
+
+    private static void replaceDisk(HighwaterTestCluster cluster, int id) {
+        cluster.broker(id).stop();
+        cluster.broker(id).wipe();
+        cluster.broker(id).start();
+        cluster.awaitSameMetadata();
+        await().until(() ->
+                Clients.described(Clients.admin(cluster), "orders").get(0).isr().size() == 3);
     }
 
     private String backUpAnotherCluster() {
