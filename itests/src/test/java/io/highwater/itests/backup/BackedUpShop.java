@@ -80,19 +80,30 @@ final class BackedUpShop implements AutoCloseable {
 
     /** The same if the new ones have these orders. */
     List<String> assertBackupsRestore(List<String> ofNew) throws IOException {
-        List<String> ids = commands.ids();
+        BackupCommands copy = copyOfBucket();
+        List<String> ids = copy.ids();
         assertThat(ids).containsAll(orders.keySet());
         for (String id : ids.subList(Math.max(0, orders.size() - 1), ids.size())) {
             orders.putIfAbsent(id, ofNew);
-            assertRestores(id);
+            assertRestores(id, copy);
+        }
+        return ids;
+    }
+
+    /** Each backup in the bucket is whole, and has the orders that it has had before. Returns their ids. */
+    List<String> assertAllRestore() throws IOException {
+        BackupCommands copy = copyOfBucket();
+        List<String> ids = copy.ids();
+        for (String id : ids) {
+            assertRestores(id, copy);
         }
         return ids;
     }
 
     /** Reads the restored files, which is cheaper than to start a node. */
-    void assertRestores(String id) throws IOException {
-        commands.verify(id);
-        try (RestoredNodes restored = newNode()) {
+    private void assertRestores(String id, BackupCommands store) throws IOException {
+        store.verify(id);
+        try (RestoredNodes restored = newNode(store)) {
             restored.restore(id);
             assertThat(ordersIn(DiskImage.of(List.of(restored.data(1)))))
                     .as("the orders in %s", id)
@@ -101,7 +112,22 @@ final class BackedUpShop implements AutoCloseable {
     }
 
     RestoredNodes newNode() throws IOException {
-        return new RestoredNodes(Files.createTempDirectory(directory, "restored"), 1, Quorum.DYNAMIC, commands);
+        return newNode(commands);
+    }
+
+    private RestoredNodes newNode(BackupCommands store) throws IOException {
+        return new RestoredNodes(Files.createTempDirectory(directory, "restored"), 1, Quorum.DYNAMIC, store);
+    }
+
+    /** A directory with its present objects, which is cheaper to read. */
+    private BackupCommands copyOfBucket() throws IOException {
+        Path copy = Files.createTempDirectory(directory, "bucket");
+        for (Map.Entry<String, byte[]> object : bucket.objects().entrySet()) {
+            Path file = copy.resolve(object.getKey());
+            Files.createDirectories(file.getParent());
+            Files.write(file, object.getValue());
+        }
+        return new BackupCommands(Map.of("highwater.backup.store", "file:" + copy.resolve("site")));
     }
 
     @Override

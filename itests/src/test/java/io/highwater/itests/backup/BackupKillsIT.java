@@ -9,7 +9,9 @@ import io.highwater.itests.backup.MemoryBucket.Request;
 import io.highwater.itests.rig.Background;
 import io.highwater.itests.rig.Program;
 import io.highwater.itests.rig.ShortLivedJvm;
+import io.highwater.testkit.Fault;
 import io.highwater.testkit.HeldRequests;
+import io.highwater.testkit.RequestSelection;
 import io.highwater.testkit.TestBroker;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,8 +24,13 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -34,6 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * store are left out: a kill at one leaves the same as a kill after the write before it.
  */
 @Tag("long")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class BackupKillsIT {
     /** Carries the steps of a backup. */
     private static final String STEP = "DESCRIBE_CONFIGS";
@@ -44,26 +52,50 @@ class BackupKillsIT {
     /** In the sweeps that kill a broker. With three they take 90 s. */
     private static final int BROKERS = Integer.getInteger("brokers", 1);
 
+    private static BackedUpShop leftAlone;
+
     @TempDir
     Path directory;
 
+    /** Its broker waits half a minute for the command, and has the time of the other tests for that. */
+    @BeforeAll
+    static void killACommand(@TempDir Path directory) throws Exception {
+        leftAlone = new BackedUpShop(directory, 1, Map.of());
+        Path output = directory.resolve("backup.log");
+        try (HeldRequests held = stepsOf(leftAlone).nth(MIN_STEPS - 1).hold()) {
+            Process command = startBackup(leftAlone, output);
+            try {
+                Awaitility.await().until(() -> held.count() > 0 || !command.isAlive());
+            } finally {
+                command.destroyForcibly().waitFor();
+            }
+            assertThat(held.count()).as(Files.readString(output)).isPositive();
+        }
+    }
+
+    @AfterAll
+    static void stop() {
+        leftAlone.close();
+    }
+
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void aBrokerGivesUpTheBackupOfAKilledCommandByItself() throws Exception {
+        leftAlone.backUp();
+    }
+
     @Test
     void aCommandThatIsKilledHoldsUpNothingAndSpoilsNoBackup() throws Exception {
-        try (BackedUpShop leftAlone = new BackedUpShop(directory, 1, Map.of());
-                BackedUpShop site = new BackedUpShop(directory, 1, Map.of())) {
-            // This broker has the time of the sweep to give the backup up by itself.
-            assertThat(killCommandAt(MIN_STEPS - 1, leftAlone)).isTrue();
+        try (BackedUpShop site = new BackedUpShop(directory, 1, Map.of())) {
             int step = 1;
-            for (; killCommandAt(step, site); step++) {
+            for (; cutOffCommandAfter(step, site); step++) {
                 List<String> orders = site.shop.orders();
                 site.shop.awaitCommitAndCompaction();
                 site.cluster.broker(1).restart(); // or it waits half a minute for the command
                 site.assertBackupsRestore(orders);
             }
-
             assertThat(step).isGreaterThan(MIN_STEPS);
             site.assertBackupsRestore();
-            leftAlone.backUp();
         }
     }
 
@@ -188,11 +220,8 @@ class BackupKillsIT {
             assertThat(moments).hasSizeGreaterThan(MIN_STEPS);
             for (Map<String, byte[]> moment : moments) {
                 site.bucket.reset(moment);
-                List<String> ids = site.commands.ids();
-                assertThat(ids).contains(kept);
-                for (String id : ids) {
-                    site.assertRestores(id);
-                }
+                assertThat(site.assertAllRestore()).contains(kept);
+
                 site.commands.expire(1);
                 assertThat(site.bucket.objects().keySet()).containsExactlyElementsOf(left);
             }
@@ -203,22 +232,29 @@ class BackupKillsIT {
         return IntStream.rangeClosed(1, BROKERS);
     }
 
-    /** The broker gets the step after the kill. Returns false if the command has succeeded with fewer steps. */
-    private boolean killCommandAt(int step, BackedUpShop site) throws IOException, InterruptedException {
-        try (HeldRequests held =
-                site.cluster.broker(1).requests(STEP).fromClients().nth(step).hold()) {
-            Path output = directory.resolve("backup.log");
-            Process command = startBackup(site, output);
-            try {
-                Awaitility.await().until(() -> held.count() > 0 || !command.isAlive());
-            } finally {
-                command.destroyForcibly().waitFor();
-            }
+    /**
+     * As after a kill, the broker gets this step and no later one, not even the end. Returns false if the command has
+     * succeeded with fewer steps.
+     */
+    private static boolean cutOffCommandAfter(int step, BackedUpShop site) throws Exception {
+        try (HeldRequests held = stepsOf(site).nth(step).hold()) {
+            Background<CommandRun> command = new Background<>(() -> BackupCommands.tryBackup(site.servers()));
+            Awaitility.await().until(() -> held.count() > 0 || command.isDone());
             if (held.count() == 0) {
-                assertThat(command.exitValue()).as(Files.readString(output)).isZero();
+                BackupCommands.resultOf(command.result());
+                return false;
             }
-            return held.count() > 0;
+            Fault cut = stepsOf(site).fail("POLICY_VIOLATION"); // which no command tries again
+            try (cut) {
+                held.release();
+                command.result();
+            }
+            return true;
         }
+    }
+
+    private static RequestSelection stepsOf(BackedUpShop site) {
+        return site.cluster.broker(1).requests(STEP).fromClients();
     }
 
     private static Process startBackup(BackedUpShop site, Path output) throws IOException {
