@@ -24,7 +24,8 @@ import org.awaitility.Awaitility;
 
 /**
  * Producers that move money between accounts in different partitions, each transfer in a transaction. They abort one in
- * five. After an error, a teller begins anew with the same transactional id.
+ * five. After an error, a teller begins anew with the same transactional id. They only trickle, except from
+ * {@link #awaitCommits} until {@link #slowDown}.
  */
 final class Tellers implements AutoCloseable {
     static final String TOPIC = "transfers";
@@ -33,6 +34,7 @@ final class Tellers implements AutoCloseable {
     private static final int COUNT = 4;
     private static final int ACCOUNTS = 10 * PARTITIONS;
     private static final Duration PAUSE = Duration.ofMillis(10);
+    private static final Duration SLOW_PAUSE = Duration.ofMillis(500);
 
     /** Transfers have different names in all clusters. */
     private static final AtomicLong TRANSFERS = new AtomicLong();
@@ -43,6 +45,7 @@ final class Tellers implements AutoCloseable {
     private final Set<String> aborted = ConcurrentHashMap.newKeySet();
     private final AtomicIntegerArray commits = new AtomicIntegerArray(COUNT);
     private final List<Thread> threads = new ArrayList<>();
+    private volatile boolean isSlow = true;
     private volatile boolean isStopped;
 
     Tellers(String servers) {
@@ -72,16 +75,23 @@ final class Tellers implements AutoCloseable {
         return Set.copyOf(aborted);
     }
 
-    /** Returns when each teller has committed some more transfers. */
+    /** Returns when each teller has committed some more transfers. They keep their full pace. */
     void awaitCommits() {
+        isSlow = false;
+        threads.forEach(LockSupport::unpark);
         int[] before = IntStream.range(0, COUNT).map(commits::get).toArray();
         Awaitility.await("commits of each teller")
                 .until(() -> IntStream.range(0, COUNT).allMatch(teller -> commits.get(teller) > before[teller] + 3));
     }
 
+    void slowDown() {
+        isSlow = true;
+    }
+
     /** Lets each teller end its transfer. */
     void finish() {
         isStopped = true;
+        threads.forEach(LockSupport::unpark);
         Awaitility.await("the end of the tellers").until(() -> threads.stream().noneMatch(Thread::isAlive));
     }
 
@@ -101,7 +111,7 @@ final class Tellers implements AutoCloseable {
                 producer.initTransactions();
                 while (!isStopped) {
                     transfer(teller, producer, random);
-                    LockSupport.parkNanos(pause.toNanos());
+                    LockSupport.parkNanos((isSlow ? SLOW_PAUSE : pause).toNanos());
                 }
             } catch (KafkaException | ExecutionException | InterruptedException e) {
                 // The last transfer may count or not.
