@@ -10,10 +10,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.highwater.broker.backup.store.TopicRestoreMark;
+import io.highwater.broker.boot.Broker;
 import io.highwater.broker.cli.CommandRun;
+import io.highwater.broker.config.BrokerConfig;
 import io.highwater.itests.rig.Clients;
 import io.highwater.itests.rig.ProcessCluster;
 import io.highwater.itests.rig.Program;
+import io.highwater.testkit.Fault;
 import io.highwater.testkit.HeldRequests;
 import io.highwater.testkit.HighwaterTestCluster;
 import java.io.IOException;
@@ -82,7 +85,8 @@ class DeletedTopicIT {
                         "log.initial.task.delay.ms=0",
                         "log.cleaner.backoff.ms=100")
                 .build();
-        kafka.node(1).format();
+        Broker.format(BrokerConfig.load(
+                kafka.node(1).settingsFile(), Map.of("highwater.cluster.id", ProcessCluster.CLUSTER_ID)));
         kafka.start();
         cluster = HighwaterTestCluster.builder()
                 .brokers(3)
@@ -91,6 +95,8 @@ class DeletedTopicIT {
                 .config("log.retention.check.interval.ms", "3600000")
                 .config("log.cleaner.backoff.ms", "100")
                 .config("min.insync.replicas", "1")
+                .config("offsets.topic.num.partitions", "3")
+                .config("transaction.state.log.num.partitions", "1")
                 .config("highwater.http.port", "0")
                 .config("create.topic.policy.class.name", NamedLimitPolicy.class.getName())
                 .start();
@@ -357,7 +363,14 @@ class DeletedTopicIT {
         for (String name : List.of("whole", "changed", "gone", "anew")) {
             resultOf(restore(program, options + name));
         }
-        killBeforeWrite(words(program, options + "half"), 1);
+        if (program == Program.KAFKA) {
+            killBeforeWrite(words(program, options + "half"), 1);
+        } else {
+            Fault refusal = cluster.requests("PRODUCE").onTopic("half").fail("TOPIC_AUTHORIZATION_FAILED");
+            try (refusal) {
+                assertThat(errorOf(restore(program, options + "half"))).contains("cannot write to half-0");
+            }
+        }
         admin.incrementalAlterConfigs(Map.of(
                         new ConfigResource(ConfigResource.Type.TOPIC, "changed"),
                         List.of(new AlterConfigOp(new ConfigEntry("retention.ms", "5"), AlterConfigOp.OpType.SET))))
@@ -539,7 +552,7 @@ class DeletedTopicIT {
 
     private static int writeUntil(String servers, AtomicBoolean isDone) {
         int count = 0;
-        try (KafkaProducer<String, String> producer = Clients.producer(servers, Map.of("linger.ms", "20"))) {
+        try (KafkaProducer<String, String> producer = Clients.producer(servers, Map.of("linger.ms", "100"))) {
             while (!isDone.get()) {
                 producer.send(new ProducerRecord<>("traffic", "" + count++)).get();
             }
