@@ -153,14 +153,14 @@ class DuringBackupIT extends WithBackupStore {
     @Test
     void givesWayIfDeletedSegmentsTakeMoreThanIsFree() throws Exception {
         try (SmallDisks disks = new SmallDisks()) {
-            Path disk = disks.mount(root.resolve("disk"), 256 << 20);
+            Path disk = disks.mount(root.resolve("disk"), 64 << 20);
             try (HighwaterTestCluster cluster = cluster(1)
                     .config(RATE, "1")
                     .config("log.segment.delete.delay.ms", "0")
                     .config("log.dirs", disk.resolve("data").toString())
                     .config("metadata.log.dir", root.resolve("metadata").toString())
                     .start()) {
-                fill(cluster, "orders", 1_400);
+                fill(cluster, "orders", 330);
                 Background<CommandRun> backup =
                         new Background<>(() -> tryBackup(cluster.bootstrapServers(), "--wait", "0"));
                 awaitCut();
@@ -168,7 +168,7 @@ class DuringBackupIT extends WithBackupStore {
                 Clients.admin(cluster).deleteTopics(List.of("orders")).all().get();
 
                 assertThat(errorOf(backup.result())).contains("needs the room of deleted segments");
-                await().until(() -> disk.toFile().getUsableSpace() > 200 << 20);
+                await().until(() -> disk.toFile().getUsableSpace() > 50 << 20);
             }
         }
     }
