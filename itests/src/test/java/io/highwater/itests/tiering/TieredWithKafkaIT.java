@@ -1,16 +1,19 @@
 package io.highwater.itests.tiering;
 
-import static io.highwater.itests.rig.Program.HIGHWATER;
 import static io.highwater.itests.rig.Program.KAFKA;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.highwater.broker.boot.Broker;
+import io.highwater.broker.boot.StopRequest;
+import io.highwater.broker.config.BrokerConfig;
 import io.highwater.itests.rig.BrokerProcess;
 import io.highwater.itests.rig.Clients;
 import io.highwater.itests.rig.MixedCluster;
 import io.highwater.itests.rig.Program;
 import io.highwater.itests.rig.StoppedLogs;
 import io.highwater.tiering.store.BuiltInStorage;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,12 +22,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -56,18 +62,25 @@ class TieredWithKafkaIT {
     void aTieredTopicGoesFromKafkaToHighwaterAndBack(@TempDir Path directory) throws Exception {
         try (BrokerProcess broker = new BrokerProcess(directory)) {
             broker.node().addSettings(settings(directory));
+            Broker highwater = startHighwater(broker);
+            try {
+                beginTheFirstSegment(broker);
+            } finally {
+                highwater.stop();
+            }
+
             broker.start(KAFKA);
-            broker.createTopic(TOPIC, TOPIC_SETTINGS);
-            writeTransactions(broker.address());
-            broker.node().stop();
-            broker.start(KAFKA); // for a new leader epoch
+            switchTieringOn(broker.admin());
             writeTransactions(broker.address());
             awaitOnlyOneLocalSegment(broker.address());
             broker.node().stop();
 
-            broker.start(HIGHWATER);
-            readContinueAndRead(broker.address());
-            broker.node().stop();
+            highwater = startHighwater(broker);
+            try {
+                readContinueAndRead(broker.address());
+            } finally {
+                highwater.stop();
+            }
             StoppedLogs.assertUndamaged(broker.data());
 
             broker.start(KAFKA);
@@ -101,6 +114,29 @@ class TieredWithKafkaIT {
                 readContinueAndRead(cluster.servers());
             }
         }
+    }
+
+    /** In this JVM. */
+    private static Broker startHighwater(BrokerProcess broker) throws IOException {
+        return Broker.start(BrokerConfig.load(broker.node().settingsFile(), Map.of()), "a test", new StopRequest());
+    }
+
+    /** So that Kafka copies a segment with two leader epochs. */
+    private void beginTheFirstSegment(BrokerProcess broker) {
+        broker.createTopic(TOPIC, Map.of("segment.bytes", TOPIC_SETTINGS.get("segment.bytes")));
+        try (KafkaProducer<String, String> producer = Clients.producer(broker.address(), Map.of())) {
+            committed.addAll(send(producer, 5));
+        }
+    }
+
+    private static void switchTieringOn(Admin admin) throws Exception {
+        List<AlterConfigOp> changes = TOPIC_SETTINGS.entrySet().stream()
+                .map(each ->
+                        new AlterConfigOp(new ConfigEntry(each.getKey(), each.getValue()), AlterConfigOp.OpType.SET))
+                .toList();
+        admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.TOPIC, TOPIC), changes))
+                .all()
+                .get();
     }
 
     /** The second read comes after this broker has had rounds of copies and deletions. */
@@ -205,6 +241,7 @@ class TieredWithKafkaIT {
             rlmm.config.remote.log.metadata.topic.replication.factor=1
             rlmm.config.remote.log.metadata.topic.min.isr=1
             remote.log.manager.task.interval.ms=200
+            remote.fetch.max.wait.ms=10000
             log.retention.check.interval.ms=200
             log.initial.task.delay.ms=100
             """.formatted(BuiltInStorage.class.getName(), plugin, Files.createDirectory(directory.resolve("store")));
