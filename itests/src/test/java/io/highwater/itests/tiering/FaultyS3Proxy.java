@@ -11,12 +11,12 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -33,12 +33,13 @@ final class FaultyS3Proxy implements AutoCloseable {
     private final ServerSocket listener;
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
-    private final AtomicInteger requests = new AtomicInteger();
+    private final Map<String, Integer> requestsByMethod = new ConcurrentHashMap<>();
+    private final Set<String> refusedMethods = ConcurrentHashMap.newKeySet();
 
     /**
      * Begins to listen.
      *
-     * @param refusedOneIn every so manyth request gets 503
+     * @param refusedOneIn every so manyth request of each method gets 503
      * @param bytesPerSecond of each connection and direction
      */
     FaultyS3Proxy(URI server, int refusedOneIn, long bytesPerSecond) throws IOException {
@@ -53,8 +54,8 @@ final class FaultyS3Proxy implements AutoCloseable {
         return URI.create("http://127.0.0.1:" + listener.getLocalPort());
     }
 
-    int refused() {
-        return requests.get() / refusedOneIn;
+    Set<String> refusedMethods() {
+        return Set.copyOf(refusedMethods);
     }
 
     @Override
@@ -85,7 +86,9 @@ final class FaultyS3Proxy implements AutoCloseable {
                 String head = headOf(in);
                 Matcher length = LENGTH.matcher(head);
                 long bodyBytes = length.find() ? Long.parseLong(length.group(1)) : 0;
-                if (requests.incrementAndGet() % refusedOneIn == 0) {
+                String method = head.substring(0, head.indexOf(' '));
+                if (requestsByMethod.merge(method, 1, Integer::sum) % refusedOneIn == 0) {
+                    refusedMethods.add(method);
                     in.skipNBytes(bodyBytes);
                     write(
                             client,

@@ -2,6 +2,7 @@ package io.highwater.itests.tiering;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.broker.cli.CommandRun;
 import io.highwater.itests.rig.Clients;
 import io.highwater.itests.rig.MixedCluster;
 import io.highwater.testkit.HighwaterTestCluster;
@@ -141,6 +142,17 @@ public record TieredCluster(HighwaterTestCluster cluster, Path store) implements
 
     void bringStoreBack() throws IOException {
         Files.move(store.resolveSibling("away"), store);
+    }
+
+    /** What the doctor says of broker 1, which is stopped, with these settings of a store. It tries no fixed port. */
+    String doctor(Map<String, String> settings) {
+        List<String> words = new ArrayList<>(List.of(
+                "doctor",
+                "--set=log.dirs=" + cluster.broker(1).directory(),
+                "--set=listeners=PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0",
+                "--set=highwater.http.port=-1"));
+        settings.forEach((name, value) -> words.add("--set=" + name + "=" + value));
+        return CommandRun.of(words.toArray(String[]::new)).out();
     }
 
     /** Of broker 1, as JSON. */

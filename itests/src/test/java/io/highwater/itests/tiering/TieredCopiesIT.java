@@ -2,7 +2,6 @@ package io.highwater.itests.tiering;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.highwater.broker.cli.CommandRun;
 import io.highwater.itests.rig.Clients;
 import io.highwater.itests.rig.MixedCluster;
 import io.highwater.itests.rig.Scrape;
@@ -158,20 +157,8 @@ class TieredCopiesIT {
         }
     }
 
-    private static String doctor(TieredCluster tiered) throws IOException {
-        try (Stream<Path> files = Files.walk(tiered.cluster().broker(1).directory(), 2)) {
-            Path data = files.filter(file -> file.endsWith("tiered-store-claim"))
-                    .findAny()
-                    .orElseThrow()
-                    .getParent();
-            return CommandRun.of(
-                            "doctor",
-                            "--set",
-                            "log.dirs=" + data,
-                            "--set",
-                            "highwater.tiered.store=file:" + tiered.store())
-                    .out();
-        }
+    private static String doctor(TieredCluster tiered) {
+        return tiered.doctor(Map.of("highwater.tiered.store", "file:" + tiered.store()));
     }
 
     private static void copy(Path from, Path to) throws IOException {

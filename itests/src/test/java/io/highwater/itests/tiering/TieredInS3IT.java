@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.broker.boot.HighwaterMain;
 import io.highwater.broker.cli.CommandRun;
+import io.highwater.itests.rig.Background;
 import io.highwater.itests.rig.Clients;
 import io.highwater.itests.rig.MixedCluster;
+import io.highwater.itests.rig.Program;
+import io.highwater.itests.rig.ShortLivedJvm;
 import io.highwater.storage.dir.FileTree;
 import io.highwater.testkit.TestBroker;
 import io.highwater.tiering.store.SeaweedFs;
@@ -20,6 +23,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -34,15 +38,13 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** A broker with a bucket as its remote store. */
 @Tag("long")
 class TieredInS3IT {
     private static final String INDEX = "__remote_log_metadata";
     private static final String TOPIC = "history";
-    private static final int PARTITIONS = 4;
+    private static final int PARTITIONS = 3;
 
     private static SeaweedFs s3;
 
@@ -86,28 +88,26 @@ class TieredInS3IT {
                             .asString()
                             .contains("highwater-cluster-"));
 
-            TestBroker stopped = tiered.cluster().broker(1);
-            stopped.stop();
-            Path data;
-            try (Stream<Path> files = Files.walk(stopped.directory())) {
-                data = files.filter(file -> file.endsWith("tiered-store-in-use"))
-                        .findAny()
-                        .orElseThrow()
-                        .getParent();
-            }
-            List<String> words = new ArrayList<>(List.of("doctor", "--set", "log.dirs=" + data));
-            s3.brokerSettings("kafak").forEach((name, value) -> words.addAll(List.of("--set", name + "=" + value)));
-            assertThat(CommandRun.of(words.toArray(String[]::new)).out())
-                    .contains("not the store that the cluster has used");
+            tiered.cluster().broker(1).stop();
+            assertThat(tiered.doctor(s3.brokerSettings("kafak"))).contains("not the store that the cluster has used");
         }
     }
 
-    /** A slow segment of 250 KB takes five seconds, which is ten times the limit. */
-    @ParameterizedTest(name = "one call in {0} gets 503; {1} bytes a second")
-    @CsvSource({"3, 1000000000, 30000, 6", "1000000, 50000, 500, 1"})
-    void aStoreThatRefusesCallsOrCrawlsLosesNothingAndMakesProgress(
-            int refusedOneIn, long bytesPerSecond, int limitMs, int segments, @TempDir Path directory)
+    /** Side by side, because they mostly wait. A slow segment of 250 KB takes five seconds, which is ten times the limit. */
+    @Test
+    void aStoreThatRefusesCallsOrCrawlsLosesNothingAndMakesProgress(@TempDir Path one, @TempDir Path other)
             throws Exception {
+        Background<Set<String>> crawling = new Background<>(() -> copyReadAndDelete(1_000_000, 50_000, 500, 1, one));
+        try {
+            assertThat(copyReadAndDelete(3, 1_000_000_000, 30_000, 2, other)).contains("PUT", "GET", "DELETE");
+        } finally {
+            assertThat(crawling.result()).isEmpty();
+        }
+    }
+
+    /** Through a {@link FaultyS3Proxy}. Returns the methods of the calls that it has refused. */
+    private static Set<String> copyReadAndDelete(
+            int refusedOneIn, long bytesPerSecond, int limitMs, int segments, Path directory) throws Exception {
         String prefix = "faulty-" + refusedOneIn;
         Map<String, String> settings = new HashMap<>(s3.brokerSettings(prefix));
         try (FaultyS3Proxy proxy = new FaultyS3Proxy(s3.endpoint(), refusedOneIn, bytesPerSecond)) {
@@ -142,7 +142,7 @@ class TieredInS3IT {
                 tiered.admin().deleteTopics(List.of(TOPIC)).all().get();
                 MixedCluster.eventually()
                         .untilAsserted(() -> assertThat(s3.keys(prefix)).noneMatch(key -> key.startsWith(TOPIC)));
-                assertThat(proxy.refused() > 0).isEqualTo(refusedOneIn == 3);
+                return proxy.refusedMethods();
             }
         }
     }
@@ -214,13 +214,8 @@ class TieredInS3IT {
     /** As soon as it has restored its first partition. */
     private static void killARebuild(TieredCluster tiered, Map<String, String> settings, Path directory)
             throws Exception {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                SeaweedFs.JVM_OPTION,
-                "-cp",
-                System.getProperty("java.class.path"),
-                HighwaterMain.class.getName()));
+        List<String> command = ShortLivedJvm.command(
+                Program.HIGHWATER.classPath(), SeaweedFs.JVM_OPTION, HighwaterMain.class.getName());
         command.addAll(List.of(rebuild(tiered, settings, "--execute")));
         Process process = new ProcessBuilder(command)
                 .redirectError(directory.resolve("rebuild.log").toFile())

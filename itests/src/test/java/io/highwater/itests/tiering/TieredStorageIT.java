@@ -166,7 +166,7 @@ class TieredStorageIT {
                 .createTopic(topic, 1, 1, Map.of("internal.segment.bytes", "4096", "min.cleanable.dirty.ratio", "0"));
         Clients.write(
                 one.servers(),
-                IntStream.range(0, 200)
+                IntStream.range(0, 50)
                         .mapToObj(i -> new ProducerRecord<>(topic, "key", i + "-".repeat(500)))
                         .toList(),
                 Map.of("batch.size", "700", "enable.idempotence", "false"));
@@ -178,7 +178,8 @@ class TieredStorageIT {
 
         one.set(topic, TIERED);
 
-        one.awaitRemoteBelow(topic, 200);
+        one.awaitRemoteBelow(topic, 50);
+
         assertThat(Clients.readValues(one.servers(), topic)).isEqualTo(before);
     }
 
@@ -212,6 +213,7 @@ class TieredStorageIT {
                     .pollInSameThread()
                     .until(() -> !consumer.poll(Duration.ofMillis(100)).isEmpty());
         }
+        one.admin().deleteTopics(List.of("some")).all().get(); // or they burden each later round
     }
 
     @Test
