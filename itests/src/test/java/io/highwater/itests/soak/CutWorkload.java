@@ -1,6 +1,7 @@
 package io.highwater.itests.soak;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -27,6 +28,7 @@ final class CutWorkload implements AutoCloseable {
     private final String servers;
     private final List<PairWriter> writers = new ArrayList<>();
     private @Nullable GroupReader reader;
+    private volatile Duration pause = PacedLoop.LONG_PAUSE;
 
     /** Creates the topics, and starts the applications that live through all cuts. */
     CutWorkload(String servers, Admin admin, Path state) throws Exception {
@@ -45,7 +47,7 @@ final class CutWorkload implements AutoCloseable {
                         topic(PairWriter.TOPIC, 2, small)))
                 .all()
                 .get();
-        feed = new EventFeed(servers);
+        feed = new EventFeed(servers, () -> pause);
         job = new CountingJob(servers, state);
     }
 
@@ -58,11 +60,20 @@ final class CutWorkload implements AutoCloseable {
         return settings;
     }
 
+    /** The load is highest before a cut, so that the cut interrupts much. */
+    void speedUp() {
+        pause = PacedLoop.SHORT_PAUSE;
+    }
+
+    void slowDown() {
+        pause = PacedLoop.LONG_PAUSE;
+    }
+
     /** Starts the transactional producers, which do not wait until the nodes are ready. */
     void startWriters(int cut) {
-        writers.add(PairWriter.abandoned(servers, cut, outcomes));
-        writers.add(PairWriter.restarted(servers, 1, cut, outcomes));
-        writers.add(PairWriter.restarted(servers, 2, cut, outcomes));
+        writers.add(PairWriter.abandoned(servers, cut, outcomes, () -> pause));
+        writers.add(PairWriter.restarted(servers, 1, cut, outcomes, () -> pause));
+        writers.add(PairWriter.restarted(servers, 2, cut, outcomes, () -> pause));
     }
 
     void startReader() {

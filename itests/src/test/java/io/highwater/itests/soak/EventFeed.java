@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -22,13 +23,14 @@ final class EventFeed implements AutoCloseable {
     private static final String PADDING = " ".repeat(50);
 
     private final KafkaProducer<String, String> producer;
-    private final PacedLoop loop = new PacedLoop("feed", this::send);
+    private final PacedLoop loop;
     private final AtomicLong next = new AtomicLong();
     private final Set<Long> acknowledgedEvents = ConcurrentHashMap.newKeySet();
     private final Set<Long> acknowledgedLatest = ConcurrentHashMap.newKeySet();
 
-    EventFeed(String servers) {
+    EventFeed(String servers, Supplier<Duration> pause) {
         producer = Clients.producer(servers, CutWorkload.clientSettings("delivery.timeout.ms", "600000"));
+        loop = new PacedLoop("feed", pause, this::send);
         loop.start();
     }
 

@@ -17,7 +17,7 @@ final class GroupReader implements AutoCloseable {
     static final String GROUP = "readers";
 
     private final KafkaConsumer<String, String> consumer;
-    private final PacedLoop loop = new PacedLoop("group member", this::step);
+    private final PacedLoop loop = new PacedLoop("group member", () -> PacedLoop.SHORT_PAUSE, this::step);
     private final Map<TopicPartition, Long> committed = new ConcurrentHashMap<>();
     private final AtomicLong highestEvent = new AtomicLong(-1);
 

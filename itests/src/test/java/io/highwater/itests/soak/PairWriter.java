@@ -4,6 +4,7 @@ import io.highwater.itests.rig.Clients;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
@@ -41,7 +42,13 @@ final class PairWriter implements AutoCloseable {
     private volatile int heldAt;
     private @Nullable String open;
 
-    private PairWriter(String servers, String id, int cut, boolean mayTimeOut, Map<String, Outcome> outcomes) {
+    private PairWriter(
+            String servers,
+            String id,
+            int cut,
+            boolean mayTimeOut,
+            Map<String, Outcome> outcomes,
+            Supplier<Duration> pause) {
         this.servers = servers;
         this.name = id + " after cut " + cut;
         this.mayTimeOut = mayTimeOut;
@@ -49,18 +56,19 @@ final class PairWriter implements AutoCloseable {
         settings = CutWorkload.clientSettings("transactional.id", id);
         settings.put("transaction.timeout.ms", mayTimeOut ? "1000" : "600000");
         settings.put("max.block.ms", Long.toString(Conditions.TIMEOUT.toMillis()));
-        loop = new PacedLoop(name, this::step);
+        loop = new PacedLoop(name, pause, this::step);
         loop.start();
     }
 
     /** Has the id of a writer before the cut, whose transaction ends only by this start. Nothing may fail. */
-    static PairWriter restarted(String servers, int number, int cut, Map<String, Outcome> outcomes) {
-        return new PairWriter(servers, "restarted-" + number, cut, false, outcomes);
+    static PairWriter restarted(
+            String servers, int number, int cut, Map<String, Outcome> outcomes, Supplier<Duration> pause) {
+        return new PairWriter(servers, "restarted-" + number, cut, false, outcomes, pause);
     }
 
     /** Has an id that is not used after the next cut, and a timeout of 1 s, which a busy machine can exceed. */
-    static PairWriter abandoned(String servers, int cut, Map<String, Outcome> outcomes) {
-        return new PairWriter(servers, "abandoned-" + cut, cut, true, outcomes);
+    static PairWriter abandoned(String servers, int cut, Map<String, Outcome> outcomes, Supplier<Duration> pause) {
+        return new PairWriter(servers, "abandoned-" + cut, cut, true, outcomes, pause);
     }
 
     void awaitCommit() {

@@ -95,6 +95,7 @@ class PowerCutIT {
                 run(series, new PowerCuts(cluster, disks, admin, workload, audit), admin, audit);
                 acknowledged += workload.acknowledgedRecords();
                 lost += audit.lostRecords();
+                workload.speedUp();
                 for (String topic : List.of(EventFeed.LATEST, CountingJob.CHANGELOG, CutWorkload.OFFSETS)) {
                     Conditions.await(topic + " is compacted")
                             .until(() -> ReplicaComparison.isCompacted(cluster.nodes(), new TopicPartition(topic, 0)));

@@ -45,6 +45,7 @@ final class PowerCuts {
         List<NodeProcess> victims = shape.victims == shape.nodes
                 ? cluster.nodes()
                 : List.of(cluster.nodes().get(random.nextBoolean() ? coordinator - 1 : random.nextInt(shape.nodes)));
+        workload.speedUp();
         survivors.write(SurvivingProducers.Moment.BEFORE_THE_SYNC);
         boolean syncs = writeBack != WriteBack.ANY_FILES || random.nextBoolean();
         if (syncs) {
@@ -60,6 +61,7 @@ final class PowerCuts {
         }
         disks.cutPower(victims);
         Map<TopicPartition, Long> offsets = workload.stopShortLived();
+        workload.slowDown();
         if (shape.mayLoseRecords()) {
             audit.allowLoss();
         }
