@@ -1,8 +1,8 @@
 package io.highwater.itests.controllers;
 
+import static io.highwater.itests.controllers.InJvmQuorum.eventually;
 import static io.highwater.itests.rig.ProcessCluster.CLUSTER_ID;
 import static io.highwater.itests.rig.ProcessCluster.CONTROLLER;
-import static io.highwater.itests.rig.ProcessQuorum.eventually;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 

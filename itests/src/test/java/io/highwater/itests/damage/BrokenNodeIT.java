@@ -1,11 +1,11 @@
 package io.highwater.itests.damage;
 
-import static io.highwater.itests.rig.ProcessQuorum.VOTERS;
-import static io.highwater.itests.rig.ProcessQuorum.eventually;
+import static io.highwater.itests.controllers.InJvmQuorum.VOTERS;
+import static io.highwater.itests.controllers.InJvmQuorum.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.itests.controllers.InJvmQuorum;
 import io.highwater.itests.rig.Clients;
-import io.highwater.itests.rig.ProcessQuorum;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -18,14 +18,13 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * An open file of a process is cut while clients write and read. Where the JVM reports the lost page is chance, so either
- * the log fails or the node stops, but clients go on. {@code -Dhighwater.damage.all=true} cuts each kind of file.
+ * the log fails or the node stops, but clients go on.
  */
 @Tag("long")
 class BrokenNodeIT {
@@ -40,7 +39,7 @@ class BrokenNodeIT {
 
     @Test
     void theActiveTimeIndexOfALeader() throws Exception {
-        try (ProcessQuorum cluster = new ProcessQuorum(directory, false, "highwater.scrub.interval.ms=-1")) {
+        try (InJvmQuorum cluster = new InJvmQuorum(directory, false, "highwater.scrub.interval.ms=-1")) {
             cut(cluster, ".timeindex", true, true);
 
             assertThat(cluster.node(1).consoleSinceStart())
@@ -51,9 +50,9 @@ class BrokenNodeIT {
 
     @ParameterizedTest
     @ValueSource(strings = {".log", ".index", ".timeindex"})
-    @EnabledIfSystemProperty(named = "highwater.damage.all", matches = "true")
+    @Tag("soak")
     void eachFileOnEachReplica(String suffix) throws Exception {
-        try (ProcessQuorum cluster = new ProcessQuorum(directory, false, "highwater.scrub.interval.ms=-1")) {
+        try (InJvmQuorum cluster = new InJvmQuorum(directory, false, "highwater.scrub.interval.ms=-1")) {
             for (boolean leads : List.of(true, false)) {
                 cut(cluster, suffix, leads, true);
                 cut(cluster, suffix, leads, false);
@@ -61,7 +60,13 @@ class BrokenNodeIT {
         }
     }
 
-    private static void cut(ProcessQuorum cluster, String suffix, boolean leads, boolean isActive) throws Exception {
+    private static void cut(InJvmQuorum cluster, String suffix, boolean leads, boolean isActive) throws Exception {
+        int id = leads ? 1 : 2;
+        if (cluster.inJvm(id).isRunning()) { // the error must not hit the test's JVM
+            cluster.inJvm(id).stop();
+            cluster.node(id).start();
+            cluster.node(id).awaitServing();
+        }
         String topic = "cut-" + leads + "-" + isActive;
         String bystander = topic + "-bystander";
         cluster.admin()
@@ -71,8 +76,7 @@ class BrokenNodeIT {
                         .toList())
                 .all()
                 .get();
-        int id = leads ? 1 : 2;
-        try (KafkaProducer<String, String> producer = Clients.producer(cluster.servers(), Map.of())) {
+        try (KafkaProducer<String, String> producer = Clients.producer(cluster.servers(), Map.of("linger.ms", "0"))) {
             write(producer, topic, bystander);
             assertThat(Clients.readValues(cluster.servers(), topic)).hasSize(RECORDS);
             List<Path> files = cluster.files(id, topic + "-0", suffix);

@@ -1,11 +1,13 @@
 package io.highwater.itests.damage;
 
-import static io.highwater.itests.rig.ProcessQuorum.BROKER_ONLY;
-import static io.highwater.itests.rig.ProcessQuorum.VOTERS;
+import static io.highwater.itests.controllers.InJvmQuorum.BROKER_ONLY;
+import static io.highwater.itests.controllers.InJvmQuorum.VOTERS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.itests.controllers.InJvmNode;
+import io.highwater.itests.controllers.InJvmQuorum;
 import io.highwater.itests.rig.Clients;
-import io.highwater.itests.rig.ProcessQuorum;
+import io.highwater.itests.rig.NodeProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,20 +22,17 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * The metadata log of a process is damaged: it is copied again, or the node stops and the manual's step helps.
- * {@code -Dhighwater.damage.all=true} tries each damage in each place, with both kinds of quorum, after a stop and a kill.
- */
+/** The metadata log of a node is damaged: it is copied again, or the node stops and the manual's step helps. */
 @Tag("long")
 class MetadataDamageIT {
     private static final String LOG = "__cluster_metadata-0";
     private static final String FLUSHED = ".highwater-flushed";
     private static final String MANUAL = "docs/troubleshoot/metadata-log.md";
+    private static final String MAX_WAIT = "initial.broker.registration.timeout.ms";
     private static final String[] SMALL_FILES = {
         "internal.metadata.log.segment.bytes=2048", "metadata.log.max.record.bytes.between.snapshots=1024"
     };
@@ -63,7 +62,7 @@ class MetadataDamageIT {
 
     @Test
     void inAStaticQuorum() throws Exception {
-        try (ProcessQuorum cluster = new ProcessQuorum(directory, false, SMALL_FILES)) {
+        try (InJvmQuorum cluster = new InJvmQuorum(directory, false, SMALL_FILES)) {
             isCopiedAgain(cluster, Damage.CUT, Place.LEADER, true);
             isCopiedAgain(cluster, Damage.PAYLOAD, Place.BROKER, false);
             aCopyByHandHelpsIfNobodyCanLead(cluster);
@@ -72,7 +71,7 @@ class MetadataDamageIT {
 
     @Test
     void inADynamicQuorum() throws Exception {
-        try (ProcessQuorum cluster = new ProcessQuorum(directory, true, SMALL_FILES)) {
+        try (InJvmQuorum cluster = new InJvmQuorum(directory, true, SMALL_FILES)) {
             aLeaderWithoutItsQuorumStateKeepsItsLog(cluster);
             isCopiedAgain(cluster, Damage.EPOCH, Place.LEADER, false);
             aCopyByHandHelpsIfNobodyCanLead(cluster);
@@ -81,10 +80,10 @@ class MetadataDamageIT {
 
     @ParameterizedTest
     @CsvSource({"false, false, 0", "false, true, 1", "true, false, 2", "true, true, 0"})
-    @EnabledIfSystemProperty(named = "highwater.damage.all", matches = "true")
+    @Tag("soak")
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void eachDamageInEachPlace(boolean isDynamic, boolean isKilled, int firstPlace) throws Exception {
-        try (ProcessQuorum cluster = new ProcessQuorum(directory, isDynamic, SMALL_FILES)) {
+        try (InJvmQuorum cluster = new InJvmQuorum(directory, isDynamic, SMALL_FILES)) {
             List<Place> places = new ArrayList<>(List.of(Place.values()));
             Collections.rotate(places, firstPlace);
             for (Damage damage : Damage.values()) {
@@ -94,31 +93,31 @@ class MetadataDamageIT {
         }
     }
 
-    private void isCopiedAgain(ProcessQuorum cluster, Damage damage, Place place, boolean isKilled) throws Exception {
+    private void isCopiedAgain(InJvmQuorum cluster, Damage damage, Place place, boolean isKilled) throws Exception {
         int leader = cluster.quorum().leaderId();
         int id = switch (place) {
             case LEADER -> leader;
             case FOLLOWER -> leader % VOTERS.size() + 1;
             case BROKER -> BROKER_ONLY;
         };
-        if (!cluster.node(id).isRunning()) {
-            cluster.node(id).start();
-            cluster.node(id).awaitServing();
+        if (!cluster.inJvm(id).isRunning()) {
+            cluster.inJvm(id).start();
+            cluster.inJvm(id).awaitServing();
         }
         fillLog(cluster, id);
         if (isKilled) {
-            cluster.node(id).kill();
+            cluster.inJvm(id).kill();
         } else {
-            cluster.node(id).stop();
+            cluster.inJvm(id).stop();
         }
 
         damage(cluster, id, damage);
-        cluster.node(id).start();
+        cluster.inJvm(id).start();
 
-        cluster.node(id).awaitServing();
+        cluster.inJvm(id).awaitServing();
         // A broker does not vote, so it just fetches the end that it lacks.
         if (place != Place.BROKER || damage != Damage.CUT) {
-            assertThat(cluster.node(id).consoleSinceStart())
+            assertThat(cluster.inJvm(id).log())
                     .as("%s on the %s", damage, place)
                     .contains("is copied again");
         }
@@ -126,37 +125,39 @@ class MetadataDamageIT {
     }
 
     /** Strimzi deletes the file before every start. */
-    private void aLeaderWithoutItsQuorumStateKeepsItsLog(ProcessQuorum cluster) throws Exception {
+    private void aLeaderWithoutItsQuorumStateKeepsItsLog(InJvmQuorum cluster) throws Exception {
         createTopic(cluster);
         int id = cluster.quorum().leaderId();
-        cluster.node(id).stop();
+        cluster.inJvm(id).stop();
         Files.delete(cluster.data(id).resolve(LOG).resolve("quorum-state"));
 
-        cluster.node(id).start();
+        cluster.inJvm(id).start();
 
-        cluster.node(id).awaitServing();
-        assertThat(cluster.node(id).consoleSinceStart()).doesNotContain("is damaged", "is copied again");
+        cluster.inJvm(id).awaitServing();
+        assertThat(cluster.inJvm(id).log()).doesNotContain("is damaged", "is copied again");
         assertHasAllTopics(cluster, id);
     }
 
     /** Two of three are damaged. */
-    private void aCopyByHandHelpsIfNobodyCanLead(ProcessQuorum cluster) throws Exception {
+    private void aCopyByHandHelpsIfNobodyCanLead(InJvmQuorum cluster) throws Exception {
         for (int id : VOTERS) {
             fillLog(cluster, id);
         }
-        cluster.node(BROKER_ONLY).close();
+        cluster.inJvm(BROKER_ONLY).close();
         int good = cluster.quorum().leaderId();
         List<Integer> damaged = VOTERS.stream().filter(id -> id != good).toList();
         for (int id : damaged) {
-            cluster.node(id).kill();
+            cluster.inJvm(id).kill();
             damage(cluster, id, Damage.PAYLOAD);
         }
-        cluster.node(good).kill();
-        damaged.forEach(id -> cluster.node(id).start("--set", "initial.broker.registration.timeout.ms=1"));
-        for (int id : damaged) {
-            assertThat(cluster.node(id).awaitExitCode()).isEqualTo(1);
-            assertThat(cluster.node(id).consoleSinceStart()).contains("no other controller leads", MANUAL);
-        }
+        cluster.inJvm(good).kill();
+        NodeProcess process = cluster.node(damaged.get(0));
+        InJvmNode other = cluster.inJvm(damaged.get(1));
+        process.start("--set", MAX_WAIT + "=1");
+        other.start(Map.of(MAX_WAIT, "1"));
+        assertThat(process.awaitExitCode()).isEqualTo(1);
+        assertThat(List.of(process.consoleSinceStart(), other.awaitRefusal()))
+                .allSatisfy(reason -> assertThat(reason).contains("no other controller leads", MANUAL));
 
         for (int id : damaged) {
             Path log = cluster.data(id).resolve(LOG);
@@ -167,16 +168,16 @@ class MetadataDamageIT {
             }
             Files.copy(old.resolve(FLUSHED), log.resolve(FLUSHED), StandardCopyOption.REPLACE_EXISTING);
         }
-        VOTERS.forEach(id -> cluster.node(id).start());
+        VOTERS.forEach(id -> cluster.inJvm(id).start());
 
         for (int id : VOTERS) {
-            cluster.node(id).awaitServing();
+            cluster.inJvm(id).awaitServing();
             assertHasAllTopics(cluster, id);
         }
     }
 
     /** Until the node has a rolled segment and a snapshot. A log that was copied again begins with one segment. */
-    private void fillLog(ProcessQuorum cluster, int id) throws Exception {
+    private void fillLog(InJvmQuorum cluster, int id) throws Exception {
         do {
             createTopic(cluster);
         } while (segments(cluster, id).size() < 2
@@ -184,7 +185,7 @@ class MetadataDamageIT {
                         .allMatch(file -> file.getFileName().toString().startsWith("0".repeat(20))));
     }
 
-    private void createTopic(ProcessQuorum cluster) throws Exception {
+    private void createTopic(InJvmQuorum cluster) throws Exception {
         String name = "topic-" + topics.size();
         cluster.admin()
                 .createTopics(List.of(new NewTopic(name, 1, (short) 3)))
@@ -193,14 +194,14 @@ class MetadataDamageIT {
         topics.add(name);
     }
 
-    private void assertHasAllTopics(ProcessQuorum cluster, int id) {
+    private void assertHasAllTopics(InJvmQuorum cluster, int id) {
         // A new client asks its bootstrap server.
         try (var consumer = Clients.consumer(cluster.address(id), Map.of())) {
             assertThat(consumer.listTopics()).containsOnlyKeys(topics);
         }
     }
 
-    private static void damage(ProcessQuorum cluster, int id, Damage damage) throws IOException {
+    private static void damage(InJvmQuorum cluster, int id, Damage damage) throws IOException {
         List<Path> segments = segments(cluster, id);
         List<Path> snapshots = cluster.files(id, LOG, ".checkpoint");
         // A kill can come before the flush of the last batch, so the end is damaged from the last but one segment on.
@@ -227,7 +228,7 @@ class MetadataDamageIT {
         }
     }
 
-    private static List<Path> segments(ProcessQuorum cluster, int id) throws IOException {
+    private static List<Path> segments(InJvmQuorum cluster, int id) throws IOException {
         return cluster.files(id, LOG, ".log").stream()
                 .filter(file -> file.toFile().length() > 0)
                 .toList();

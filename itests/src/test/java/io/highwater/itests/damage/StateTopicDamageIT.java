@@ -1,11 +1,11 @@
 package io.highwater.itests.damage;
 
-import static io.highwater.itests.rig.ProcessQuorum.VOTERS;
-import static io.highwater.itests.rig.ProcessQuorum.eventually;
+import static io.highwater.itests.controllers.InJvmQuorum.VOTERS;
+import static io.highwater.itests.controllers.InJvmQuorum.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.itests.controllers.InJvmQuorum;
 import io.highwater.itests.rig.Clients;
-import io.highwater.itests.rig.ProcessQuorum;
 import io.highwater.itests.share.ShareGroups;
 import io.highwater.itests.tiering.TieredCluster;
 import java.io.IOException;
@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One bit of each state topic is flipped on the process that coordinates, while it is stopped and while it runs. */
+/** One bit of each state topic is flipped on the node that coordinates, while it is stopped and while it runs. */
 @Tag("long")
 class StateTopicDamageIT {
     private static final List<TopicPartition> STATE = Stream.of(
@@ -61,7 +61,7 @@ class StateTopicDamageIT {
 
     @Test
     void eachIsRepairedAndItsStateStays() throws Exception {
-        try (ProcessQuorum cluster = new ProcessQuorum(
+        try (InJvmQuorum cluster = new InJvmQuorum(
                 directory,
                 false,
                 "highwater.scrub.interval.ms=-1",
@@ -85,10 +85,10 @@ class StateTopicDamageIT {
             }
             makeCoordinator(cluster);
 
-            cluster.node(COORDINATOR).stop();
+            cluster.inJvm(COORDINATOR).stop();
             flipEach(cluster);
-            cluster.node(COORDINATOR).start();
-            cluster.node(COORDINATOR).awaitServing();
+            cluster.inJvm(COORDINATOR).start();
+            cluster.inJvm(COORDINATOR).awaitServing();
             awaitInSync(cluster);
             elect(cluster); // nothing but the loads of the coordinators finds the damage
             awaitRepaired(cluster);
@@ -110,7 +110,7 @@ class StateTopicDamageIT {
     }
 
     /** Returns the id of the transactional producer. */
-    private static long createState(ProcessQuorum cluster) throws Exception {
+    private static long createState(InJvmQuorum cluster) throws Exception {
         Admin admin = cluster.admin();
         admin.createTopics(List.of(new NewTopic(ORDERS.topic(), Map.of(0, VOTERS)).configs(TieredCluster.TIERED)))
                 .all()
@@ -143,7 +143,7 @@ class StateTopicDamageIT {
                 .producerId();
     }
 
-    private static void assertState(ProcessQuorum cluster, long producerId) throws Exception {
+    private static void assertState(InJvmQuorum cluster, long producerId) throws Exception {
         Admin admin = cluster.admin();
         assertThat(admin.listConsumerGroupOffsets("readers")
                         .partitionsToOffsetAndMetadata()
@@ -163,7 +163,7 @@ class StateTopicDamageIT {
                 .hasSize(RECORDS);
     }
 
-    private void flipEach(ProcessQuorum cluster) throws IOException {
+    private void flipEach(InJvmQuorum cluster) throws IOException {
         for (TopicPartition partition : STATE) {
             good.put(partition, head(cluster, partition));
             try (RandomAccessFile file =
@@ -174,7 +174,7 @@ class StateTopicDamageIT {
         }
     }
 
-    private void awaitRepaired(ProcessQuorum cluster) {
+    private void awaitRepaired(InJvmQuorum cluster) {
         eventually().untilAsserted(() -> {
             List<TopicPartition> damaged = new ArrayList<>();
             for (TopicPartition partition : STATE) {
@@ -183,12 +183,14 @@ class StateTopicDamageIT {
                 }
             }
             assertThat(damaged)
-                    .as("still damaged; the log:%n%s", cluster.node(COORDINATOR).consoleSinceStart())
+                    .as(
+                            "still damaged; the log:%n%s",
+                            cluster.inJvm(COORDINATOR).log())
                     .isEmpty();
         });
     }
 
-    private static void makeCoordinator(ProcessQuorum cluster) {
+    private static void makeCoordinator(InJvmQuorum cluster) {
         awaitInSync(cluster);
         eventually().until(() -> {
             elect(cluster);
@@ -196,29 +198,29 @@ class StateTopicDamageIT {
         });
     }
 
-    private static void elect(ProcessQuorum cluster) throws Exception {
+    private static void elect(InJvmQuorum cluster) throws Exception {
         Set<TopicPartition> all = new HashSet<>(STATE);
         all.add(ORDERS);
         cluster.admin().electLeaders(ElectionType.PREFERRED, all).partitions().get();
     }
 
-    private static void awaitInSync(ProcessQuorum cluster) {
+    private static void awaitInSync(InJvmQuorum cluster) {
         eventually()
                 .until(() -> partitions(cluster)
                         .allMatch(partition -> partition.isr().size() == VOTERS.size()));
     }
 
-    private static Stream<TopicPartitionInfo> partitions(ProcessQuorum cluster) {
+    private static Stream<TopicPartitionInfo> partitions(InJvmQuorum cluster) {
         return Stream.concat(STATE.stream(), Stream.of(ORDERS))
                 .map(partition ->
                         Clients.described(cluster.admin(), partition.topic()).get(0));
     }
 
-    private static byte[] head(ProcessQuorum cluster, TopicPartition partition) throws IOException {
+    private static byte[] head(InJvmQuorum cluster, TopicPartition partition) throws IOException {
         return Arrays.copyOf(Files.readAllBytes(firstSegment(cluster, partition)), POSITION + 1);
     }
 
-    private static Path firstSegment(ProcessQuorum cluster, TopicPartition partition) {
+    private static Path firstSegment(InJvmQuorum cluster, TopicPartition partition) {
         return cluster.data(COORDINATOR).resolve(partition.toString()).resolve("0".repeat(20) + ".log");
     }
 }
