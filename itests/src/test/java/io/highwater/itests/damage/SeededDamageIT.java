@@ -2,6 +2,7 @@ package io.highwater.itests.damage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.itests.controllers.InJvmNode;
 import io.highwater.itests.rig.Background;
 import io.highwater.itests.rig.Clients;
 import io.highwater.itests.rig.MixedCluster;
@@ -11,8 +12,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -21,6 +24,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -58,6 +63,9 @@ class SeededDamageIT {
     private final Map<String, Integer> seeded = new TreeMap<>();
     private final CountDownLatch ended = new CountDownLatch(1);
 
+    /** Highwater's nodes, until their first kill. They return as processes. */
+    private final Map<Integer, InJvmNode> inJvm = new HashMap<>();
+
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path directory;
 
@@ -73,14 +81,20 @@ class SeededDamageIT {
 
     private void run(Program peers) throws Exception {
         List<Integer> ours = peers == Program.HIGHWATER ? BROKERS : List.of(1);
-        try (MixedCluster cluster = new MixedCluster(
+        try (MixedCluster cluster = MixedCluster.withOnlyKafkaStarted(
                 directory,
                 List.of(Program.HIGHWATER, peers, peers),
                 "log.roll.ms=5000",
                 "log.cleaner.backoff.ms=5000",
+                "log.cleaner.dedupe.buffer.size=4194304",
                 "replica.fetch.backoff.ms=100",
                 "highwater.scrub.interval.ms=2000",
                 "highwater.scrub.bytes.per.second=1000000000")) {
+            ours.forEach(id -> inJvm.put(id, new InJvmNode(cluster.node(id))));
+            inJvm.values().forEach(InJvmNode::start);
+            inJvm.values().forEach(InJvmNode::awaitServing);
+            MixedCluster.eventually()
+                    .until(() -> cluster.admin().describeCluster().nodes().get().size() == BROKERS.size());
             createTopics(cluster);
             Background<Void> load = new Background<>(() -> write(cluster.servers()));
             try {
@@ -103,6 +117,8 @@ class SeededDamageIT {
                 assertServesAll(cluster, id);
             }
             System.out.println("Peers " + peers + ": " + seeded);
+        } finally {
+            inJvm.values().forEach(InJvmNode::close);
         }
     }
 
@@ -165,7 +181,12 @@ class SeededDamageIT {
         if (kills && !damages.isEmpty()) {
             int id = ours.get(random.nextInt(ours.size()));
             awaitGone(damages.subList(0, 1));
-            cluster.node(id).kill();
+            InJvmNode first = inJvm.remove(id);
+            if (first == null) {
+                cluster.node(id).kill();
+            } else {
+                first.kill();
+            }
             cluster.node(id).start();
         }
         awaitGone(damages);
@@ -196,9 +217,7 @@ class SeededDamageIT {
     }
 
     private void assertServesAll(MixedCluster cluster, int id) throws Exception {
-        for (String topic : ALL) {
-            cluster.move(topic, ledBy(id));
-        }
+        leadAll(cluster, id);
         for (String topic : PLAIN) {
             assertThat(read(cluster, topic)).as("%s at broker %d", topic, id).isEqualTo(committed);
         }
@@ -217,6 +236,24 @@ class SeededDamageIT {
                         .state()
                         .toString())
                 .startsWith("Complete");
+    }
+
+    private static void leadAll(MixedCluster cluster, int id) throws Exception {
+        Admin admin = cluster.admin();
+        admin.alterPartitionReassignments(ALL.stream()
+                        .collect(Collectors.toMap(
+                                topic -> new TopicPartition(topic, 0),
+                                topic -> Optional.of(new NewPartitionReassignment(ledBy(id))))))
+                .all()
+                .get();
+        MixedCluster.eventually().until(() -> {
+            admin.electLeaders(ElectionType.PREFERRED, null).partitions().get();
+            return admin.describeTopics(ALL).allTopicNames().get().values().stream()
+                    .map(topic -> topic.partitions().get(0))
+                    .allMatch(each -> each.isr().size() == BROKERS.size()
+                            && each.leader() != null
+                            && each.leader().id() == id);
+        });
     }
 
     private static List<Integer> read(MixedCluster cluster, String topic) {

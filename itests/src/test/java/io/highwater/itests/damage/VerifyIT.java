@@ -2,12 +2,12 @@ package io.highwater.itests.damage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.highwater.broker.boot.HighwaterMain;
+import io.highwater.broker.cli.CommandRun;
+import io.highwater.itests.controllers.InJvmNode;
 import io.highwater.itests.rig.Background;
 import io.highwater.itests.rig.Clients;
 import io.highwater.itests.rig.MixedCluster;
 import io.highwater.itests.rig.Program;
-import io.highwater.itests.rig.ShortLivedJvm;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.Tag;
@@ -33,17 +34,23 @@ class VerifyIT {
 
     @Test
     void aBusyClusterHasNoFindingsUntilABitFlips() throws Exception {
-        try (MixedCluster cluster = new MixedCluster(
-                directory,
-                List.of(Program.HIGHWATER, Program.KAFKA),
-                "log.cleaner.backoff.ms=100",
-                "log.cleaner.min.cleanable.ratio=0",
-                "log.cleaner.delete.retention.ms=2000",
-                "log.initial.task.delay.ms=0",
-                "log.retention.check.interval.ms=100",
-                "log.roll.ms=300",
-                "transaction.state.log.replication.factor=2",
-                "transaction.state.log.min.isr=1")) {
+        try (MixedCluster cluster = MixedCluster.withOnlyKafkaStarted(
+                        directory,
+                        List.of(Program.HIGHWATER, Program.KAFKA),
+                        "log.cleaner.backoff.ms=100",
+                        "log.cleaner.dedupe.buffer.size=4194304",
+                        "log.cleaner.min.cleanable.ratio=0",
+                        "log.cleaner.delete.retention.ms=2000",
+                        "log.initial.task.delay.ms=0",
+                        "log.retention.check.interval.ms=100",
+                        "log.roll.ms=300",
+                        "transaction.state.log.replication.factor=2",
+                        "transaction.state.log.min.isr=1");
+                InJvmNode highwater = new InJvmNode(cluster.node(1))) {
+            highwater.start();
+            highwater.awaitServing();
+            MixedCluster.eventually()
+                    .until(() -> cluster.admin().describeCluster().nodes().get().size() == 2);
             cluster.admin()
                     .createTopics(List.of(
                             new NewTopic("table", 2, (short) 2).configs(Map.of("cleanup.policy", "compact")),
@@ -73,7 +80,7 @@ class VerifyIT {
                     .contains("DAMAGED still-0: broker 2 cannot serve offset 0", "different: 1, unchecked: 0");
             assertThat(verify(3, cluster.data(2).toString())).contains("in use");
             cluster.node(2).stop();
-            cluster.node(1).kill();
+            highwater.kill();
             assertThat(verify(1, cluster.data(1).toString(), cluster.data(2).toString()))
                     .contains("still-0: damaged records at offsets 0 to 0", "different: 1, unchecked: 0");
         }
@@ -107,9 +114,9 @@ class VerifyIT {
     }
 
     private static String verify(int exitCode, String... options) {
-        List<String> command = ShortLivedJvm.command(
-                Program.HIGHWATER.classPath(), "-Xmx512m", HighwaterMain.class.getName(), "verify");
-        command.addAll(List.of(options));
-        return ShortLivedJvm.output(command, exitCode);
+        CommandRun run = CommandRun.of(
+                Stream.concat(Stream.of("verify"), Stream.of(options)).toArray(String[]::new));
+        assertThat(run.exitCode()).as("%s", run).isEqualTo(exitCode);
+        return run.out() + run.err();
     }
 }
