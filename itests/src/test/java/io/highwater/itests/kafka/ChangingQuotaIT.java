@@ -3,6 +3,7 @@ package io.highwater.itests.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.highwater.itests.controllers.InJvmNode;
 import io.highwater.itests.rig.Clients;
 import io.highwater.itests.rig.ProcessCluster;
 import io.highwater.itests.rig.Program;
@@ -23,8 +24,10 @@ import org.junit.jupiter.api.io.TempDir;
 /** Kafka passes this too: see {@link Program#TESTED}. */
 @Tag("long")
 class ChangingQuotaIT {
-    /** All clients share one rate, which is low once the node's working directory has the file "low". */
+    /** All clients share one rate, which is low once the file of the setting "low.file" exists. */
     public static final class OneGroup implements ClientQuotaCallback {
+        private volatile Path low;
+
         @Override
         public Map<String, String> quotaMetricTags(ClientQuotaType type, KafkaPrincipal principal, String clientId) {
             return Map.of("group", "all");
@@ -37,7 +40,7 @@ class ChangingQuotaIT {
 
         @Override
         public boolean quotaResetRequired(ClientQuotaType type) {
-            return type == ClientQuotaType.PRODUCE && Files.exists(Path.of("low"));
+            return type == ClientQuotaType.PRODUCE && Files.exists(low);
         }
 
         @Override
@@ -47,7 +50,9 @@ class ChangingQuotaIT {
         public void removeQuota(ClientQuotaType type, ClientQuotaEntity entity) {}
 
         @Override
-        public void configure(Map<String, ?> settings) {}
+        public void configure(Map<String, ?> settings) {
+            low = Path.of((String) settings.get("low.file"));
+        }
 
         @Override
         public void close() {}
@@ -61,15 +66,23 @@ class ChangingQuotaIT {
                 .getLocation()
                 .toURI());
         try (ProcessCluster cluster = ProcessCluster.in(directory)
-                .nodes(1, Program.TESTED)
-                .release(Program.TESTED.classPath() + File.pathSeparator + plugin)
-                .settings("client.quota.callback.class=" + OneGroup.class.getName())
-                .build()) {
-            cluster.start();
+                        .nodes(1, Program.TESTED)
+                        .release(Program.TESTED.classPath() + File.pathSeparator + plugin)
+                        .settings(
+                                "client.quota.callback.class=" + OneGroup.class.getName(),
+                                "low.file=" + directory.resolve("low"))
+                        .build();
+                InJvmNode highwater = new InJvmNode(cluster.node(1))) {
+            if (Program.TESTED == Program.KAFKA) {
+                cluster.start();
+            } else {
+                highwater.start();
+                highwater.awaitServing();
+            }
             try (var producer = Clients.producer(cluster.servers(), Map.of())) {
                 assertThat(isWriteThrottled(producer)).isFalse();
 
-                Files.createFile(cluster.node(1).settingsFile().resolveSibling("low"));
+                Files.createFile(directory.resolve("low"));
 
                 await().until(() -> isWriteThrottled(producer));
             }
