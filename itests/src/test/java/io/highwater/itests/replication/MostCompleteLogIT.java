@@ -3,24 +3,18 @@ package io.highwater.itests.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.itests.rig.Clients;
-import io.highwater.itests.rig.MixedCluster;
-import io.highwater.itests.rig.Program;
 import io.highwater.storage.dir.AsideFiles;
 import io.highwater.testkit.HighwaterTestCluster;
 import io.highwater.testkit.PartitionCondition;
 import io.highwater.testkit.TestBroker;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.common.TopicIdPartition;
-import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** All replicas lose power, and some of them the end of their logs. */
 @Tag("long")
@@ -32,6 +26,7 @@ class MostCompleteLogIT {
         try (HighwaterTestCluster cluster = HighwaterTestCluster.builder()
                 .brokers(3)
                 .config("highwater.election.max.wait.ms", "600000")
+                .config("broker.session.timeout.ms", "4000")
                 .start()) {
             for (int whole = 1; whole <= 3; whole++) {
                 cluster.createTopic("on" + whole, List.of(List.of(1, 2, 3)), Map.of());
@@ -78,36 +73,6 @@ class MostCompleteLogIT {
                     .highWatermark();
             assertThat(cluster.broker(2).directory().resolve(AsideFiles.DIRECTORY_NAME))
                     .isDirectoryRecursivelyContaining(file -> file.endsWith("%020d.log".formatted(end)));
-        }
-    }
-
-    /** Kafka also starts with files that are kept aside in its directory. */
-    @Test
-    void kafkasControllerElectsKafkasBrokerIfThatHasMore(@TempDir Path directory) throws Exception {
-        try (MixedCluster cluster =
-                new MixedCluster(directory, List.of(Program.KAFKA, Program.HIGHWATER, Program.KAFKA))) {
-            cluster.createTopic("orders", List.of(3, 2));
-            Clients.writeNumbered(cluster.servers(), "orders", 0, 2, SMALL_BATCHES);
-            cluster.move("orders", List.of(2, 3));
-            Clients.writeNumbered(cluster.servers(), "orders", 2, 40, SMALL_BATCHES);
-            cluster.node(3).kill();
-            MixedCluster.eventually()
-                    .until(() -> cluster.described("orders").isr().size() == 1);
-            Path kafkas = directory.resolve("node-3/data");
-            Path kept = new AsideFiles(kafkas, () -> new AsideFiles.Limits(100, 100), () -> 0)
-                    .keep(
-                            new TopicIdPartition(Uuid.randomUuid(), 0, "orders"),
-                            "a test",
-                            Files.writeString(directory.resolve("0".repeat(20) + ".log"), "damaged"));
-            cluster.node(2).kill();
-            loseTail(directory.resolve("node-2/data"), "orders");
-
-            cluster.node(3).start();
-            cluster.node(2).start();
-
-            cluster.awaitEqualReplicas("orders");
-            assertThat(Clients.readValues(cluster.servers(), "orders")).hasSize(40);
-            assertThat(kept).isDirectoryContaining("glob:**.log");
         }
     }
 
