@@ -2,10 +2,10 @@ package io.highwater.itests.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.itests.rig.ShortLivedJvm;
 import io.highwater.testkit.BootstrapServers;
 import io.highwater.testkit.HighwaterCluster;
 import java.io.File;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
@@ -21,20 +21,9 @@ class OldClientIT {
                         .toURI())
                 .toString();
         String old = Path.of(System.getProperty("highwater.oldClient"), "*").toString();
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:+UseSerialGC",
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        own + File.pathSeparator + old,
-                        OldClientProgram.class.getName(),
-                        servers)
-                .redirectErrorStream(true)
-                .start();
+        String printed = ShortLivedJvm.output(
+                ShortLivedJvm.command(own + File.pathSeparator + old, OldClientProgram.class.getName(), servers), 0);
 
-        String printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-
-        assertThat(process.waitFor()).as(printed).isZero();
         assertThat(printed).contains("2.8.2: all 500 records came back");
     }
 }

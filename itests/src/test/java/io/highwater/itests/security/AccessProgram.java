@@ -36,10 +36,14 @@ final class AccessProgram {
                 try (InputStream in = Files.newInputStream(file)) {
                     settings.load(in);
                 }
-                String topic = settings.getProperty("topic");
-                System.out.println(file.getFileName() + ": " + write(settings, topic) + ", " + read(settings, topic));
+                System.out.println(file.getFileName() + ": " + result(settings));
             }
         }
+    }
+
+    static String result(Properties settings) throws InterruptedException {
+        String topic = settings.getProperty("topic");
+        return write(settings, topic) + ", " + read(settings, topic);
     }
 
     private static String write(Properties settings, String topic) throws InterruptedException {

@@ -3,6 +3,7 @@ package io.highwater.itests.security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.highwater.itests.controllers.InJvmNode;
 import io.highwater.itests.rig.NodeProcess;
 import io.highwater.itests.rig.ProcessCluster;
 import io.highwater.itests.rig.Program;
@@ -10,12 +11,14 @@ import io.highwater.itests.rig.RawRequests;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.message.BrokerHeartbeatRequestData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.BrokerHeartbeatRequest;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -33,18 +36,20 @@ class RefusedNodesIT {
     @ValueSource(booleans = {false, true})
     void votersThatAreNoSuperUsersNameTheSetting(boolean allowsEveryone) {
         try (ProcessCluster cluster = ProcessCluster.in(directory)
-                .nodes(2, Program.HIGHWATER)
-                .settings(
-                        ACLS,
-                        "highwater.cluster.id=" + ProcessCluster.CLUSTER_ID,
-                        "allow.everyone.if.no.acl.found=" + allowsEveryone)
-                .build()) {
-            cluster.nodes().forEach(node -> node.start("--format"));
+                        .nodes(2, Program.HIGHWATER)
+                        .settings(
+                                ACLS,
+                                "highwater.cluster.id=" + ProcessCluster.CLUSTER_ID,
+                                "allow.everyone.if.no.acl.found=" + allowsEveryone)
+                        .build();
+                InJvmNode second = new InJvmNode(cluster.node(2))) {
+            cluster.node(1).start("--format");
+            second.formatAndStart(null, Map.of());
 
-            for (NodeProcess node : cluster.nodes()) {
-                awaitWarning(node, "refused Vote of User:ANONYMOUS .*super.users");
-                awaitWarning(node, "the controller at .* refuses Vote.*super.users");
-                assertThat(node.console()).doesNotContain("AuthorizerNotReadyException", "Unexpected error");
+            for (Supplier<String> log : List.<Supplier<String>>of(cluster.node(1)::console, second::log)) {
+                awaitWarning(log, "refused Vote of User:ANONYMOUS .*super.users");
+                awaitWarning(log, "the controller at .* refuses Vote.*super.users");
+                assertThat(log.get()).doesNotContain("AuthorizerNotReadyException", "Unexpected error");
             }
             var heartbeat = new BrokerHeartbeatRequest.Builder(new BrokerHeartbeatRequestData()).build();
             assertThat(RawRequests.ask(
@@ -57,19 +62,41 @@ class RefusedNodesIT {
         }
     }
 
+    @Test
+    void aBrokerThatTheControllerDoesNotAuthorizeEndsWithTheReason() {
+        String ofRefused = "the controller at .* lacks CLUSTER_ACTION";
+        try (ProcessCluster cluster = withLogins();
+                InJvmNode host = new InJvmNode(cluster.node(1))) {
+            host.start();
+            host.awaitServing();
+            NodeProcess guest = cluster.addBroker();
+            guest.addSettings(login("controller", "guest", "secret"));
+
+            guest.start();
+
+            awaitWarning(guest::console, ofRefused);
+            await().untilAsserted(
+                            () -> assertThat(host.log()).containsPattern("of User:guest .* lacks CLUSTER_ACTION"));
+            assertThat(guest.awaitExitCode()).isOne();
+            assertThat(guest.console()).containsPattern("highwater: .*" + ofRefused);
+        }
+    }
+
     @ParameterizedTest
     @CsvSource({
-        "controller, secret, of User:guest .* lacks CLUSTER_ACTION, the controller at .* lacks CLUSTER_ACTION",
         "controller, wrong, Invalid username or password, the controller at .*Invalid username or password",
         "inside, secret, Fetch of User:guest .* lacks CLUSTER_ACTION, broker 1 refuses Fetch.* lacks CLUSTER_ACTION",
         "inside, wrong, Invalid username or password, broker 1.*Invalid username or password"
     })
     void aBrokerWithAWrongLoginLearnsWhy(String listener, String password, String ofRefusing, String ofRefused)
             throws Exception {
-        try (ProcessCluster cluster = withLogins()) {
-            cluster.start();
-            NodeProcess guest = cluster.addBroker();
-            guest.addSettings(login(listener, "guest", password));
+        try (ProcessCluster cluster = withLogins();
+                InJvmNode host = new InJvmNode(cluster.node(1));
+                InJvmNode guest = new InJvmNode(cluster.addBroker())) {
+            host.start();
+            host.awaitServing();
+            cluster.node(2).addSettings(login(listener, "guest", password));
+
             guest.start();
             if (listener.equals("inside")) {
                 guest.awaitServing();
@@ -79,12 +106,8 @@ class RefusedNodesIT {
                         .get();
             }
 
-            awaitWarning(guest, ofRefused);
-            await().untilAsserted(() -> assertThat(cluster.node(1).console()).containsPattern(ofRefusing));
-            if (listener.equals("controller") && password.equals("secret")) {
-                assertThat(guest.awaitExitCode()).isOne();
-                assertThat(guest.console()).containsPattern("highwater: .*" + ofRefused);
-            }
+            awaitWarning(guest::log, ofRefused);
+            await().untilAsserted(() -> assertThat(host.log()).containsPattern(ofRefusing));
         }
     }
 
@@ -110,7 +133,7 @@ class RefusedNodesIT {
                 + password + " user_node=secret user_guest=secret;";
     }
 
-    private static void awaitWarning(NodeProcess node, String pattern) {
-        await().untilAsserted(() -> assertThat(node.console()).containsPattern("WARN .*" + pattern));
+    private static void awaitWarning(Supplier<String> log, String pattern) {
+        await().untilAsserted(() -> assertThat(log.get()).containsPattern("WARN .*" + pattern));
     }
 }

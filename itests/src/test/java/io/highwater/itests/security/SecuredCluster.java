@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.highwater.broker.security.TestCertificate;
 import io.highwater.broker.security.TestCertificates;
+import io.highwater.itests.controllers.InJvmNode;
 import io.highwater.itests.rig.NodeProcess;
 import io.highwater.itests.rig.ProcessCluster;
 import io.highwater.itests.rig.Program;
@@ -33,8 +34,12 @@ final class SecuredCluster extends ProcessCluster {
 
     private final TestCertificate broker;
     private final TestCertificate superUser;
+    private final InJvmNode single = new InJvmNode(node(1));
 
-    /** Formats the directories of the nodes, with Kafka's own tool, and starts all nodes. */
+    /**
+     * Formats the directories of the nodes, with Kafka's own tool, and starts all nodes. A single node of Highwater logs
+     * in to nobody, so it formats itself, and it runs in this JVM.
+     */
     SecuredCluster(Path directory, TestCertificates certificates, int size, Program program) throws IOException {
         super(in(directory)
                 .nodes(size, program)
@@ -42,13 +47,24 @@ final class SecuredCluster extends ProcessCluster {
                 .timeout(TIMEOUT));
         broker = certificates.issue("broker");
         superUser = certificates.issue("admin");
+        nodes().forEach(node -> node.addSettings(settings(size)));
+        if (size == 1 && program == Program.HIGHWATER) {
+            single.start();
+            closeIfFails(single::awaitServing);
+            return;
+        }
         for (NodeProcess node : nodes()) {
-            node.addSettings(settings(size));
             node.install(Program.KAFKA);
             node.format("--add-scram", "SCRAM-SHA-512=[name=broker,password=" + password("broker") + "]");
             node.install(program);
         }
         start();
+    }
+
+    @Override
+    public void close() {
+        super.close();
+        single.close();
     }
 
     /** For the super user {@code admin}. */

@@ -9,8 +9,8 @@ import io.highwater.broker.cli.CommandRun;
 import io.highwater.broker.security.TestCertificate;
 import io.highwater.broker.security.TestCertificates;
 import io.highwater.itests.released.Archives;
-import io.highwater.itests.rig.KafkaReference;
 import io.highwater.itests.rig.Program;
+import io.highwater.itests.rig.ShortLivedJvm;
 import io.highwater.itests.security.Access.Result;
 import java.io.File;
 import java.io.IOException;
@@ -23,6 +23,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
@@ -39,6 +42,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
+import org.assertj.core.api.ThrowingConsumer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -52,6 +56,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class SecurityMatrixIT {
     private static final List<String> MECHANISMS = List.of("PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", "OAUTHBEARER");
+    private static final int CLIENTS_AT_ONCE = 4;
 
     /** Everybody may write and read it. */
     private static final String OPEN = "open";
@@ -93,8 +98,12 @@ class SecurityMatrixIT {
     }
 
     @Test
-    void javaClients44() throws Exception {
-        assertJava(KafkaReference.classPath(), access -> true);
+    void javaClients44() {
+        assertEach(
+                accesses,
+                access -> assertThat(AccessProgram.result(javaSettings(access)))
+                        .as(access.name())
+                        .isEqualTo(expectedOfJava(access)));
     }
 
     @Test
@@ -102,9 +111,16 @@ class SecurityMatrixIT {
         String old = Path.of(System.getProperty("highwater.oldClient"), "*").toString();
 
         // Their SASL calls Subject.getSubject, which throws since Java 23.
-        assertJava(
-                old,
-                access -> Runtime.version().feature() < 23 || access.mechanism().isEmpty());
+        List<Access> tried = accesses.stream()
+                .filter(access ->
+                        Runtime.version().feature() < 23 || access.mechanism().isEmpty())
+                .toList();
+
+        assertThat(javaResults(old, tried))
+                .isNotEmpty()
+                .containsExactlyInAnyOrderElementsOf(tried.stream()
+                        .map(access -> access.name() + ": " + expectedOfJava(access))
+                        .toList());
     }
 
     @Test
@@ -185,7 +201,7 @@ class SecurityMatrixIT {
     }
 
     private static void assertKcat(Predicate<Access> which) {
-        assertThat(accesses).filteredOn(which).isNotEmpty().allSatisfy(access -> {
+        assertEach(accesses.stream().filter(which).toList(), access -> {
             String servers = cluster.servers(access.listener());
             String written = Kcat.write(servers, access, topic(access));
             switch (access.expected()) {
@@ -205,35 +221,41 @@ class SecurityMatrixIT {
         });
     }
 
-    private static void assertJava(String classPath, Predicate<Access> which) throws Exception {
-        List<Access> tried = accesses.stream().filter(which).toList();
+    /** Several at a time, because the clients mostly wait. */
+    private static void assertEach(List<Access> tried, ThrowingConsumer<Access> check) {
+        ExecutorService threads = Executors.newFixedThreadPool(CLIENTS_AT_ONCE);
+        try {
+            assertThat(tried.stream()
+                            .map(access -> threads.submit(() -> check.accept(access)))
+                            .toList())
+                    .isNotEmpty()
+                    .allSatisfy(Future::get);
+        } finally {
+            threads.shutdownNow();
+        }
+    }
 
-        assertThat(javaResults(classPath, tried))
-                .isNotEmpty()
-                .containsExactlyInAnyOrderElementsOf(expectedOfJava(tried));
+    private static Properties javaSettings(Access access) {
+        Properties settings = new Properties();
+        settings.putAll(access.javaSettings());
+        settings.put("bootstrap.servers", cluster.servers(access.listener()));
+        settings.put("topic", topic(access));
+        return settings;
     }
 
     /** The output of {@link AccessProgram}, with the version of kafka-clients on the class path. */
     private static List<String> javaResults(String classPath, List<Access> tried) throws Exception {
         Path settings = Files.createTempDirectory(directory, "accesses");
         for (Access one : tried) {
-            Properties properties = new Properties();
-            properties.putAll(one.javaSettings());
-            properties.put("bootstrap.servers", cluster.servers(one.listener()));
-            properties.put("topic", topic(one));
             try (OutputStream out = Files.newOutputStream(settings.resolve(one.name()))) {
-                properties.store(out, null);
+                javaSettings(one).store(out, null);
             }
         }
         Path output = Files.createTempFile(directory, "results", null);
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:+UseSerialGC",
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
+        Process process = new ProcessBuilder(ShortLivedJvm.command(
                         ownClasses() + File.pathSeparator + classPath,
                         AccessProgram.class.getName(),
-                        settings.toString())
+                        settings.toString()))
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .redirectOutput(output.toFile())
                 .start();
@@ -254,20 +276,16 @@ class SecurityMatrixIT {
                 .toString();
     }
 
-    private static List<String> expectedOfJava(List<Access> tried) {
-        return tried.stream()
-                .map(access -> {
-                    String result = switch (access.expected()) {
-                        case ALLOWED -> AccessProgram.DONE;
-                        case DENIED -> "TopicAuthorizationException: Not authorized to access topics: [orders]";
-                        case UNKNOWN ->
-                            access.mechanism().isEmpty()
-                                    ? "SslAuthenticationException"
-                                    : "SaslAuthenticationException: " + refusal(access);
-                    };
-                    return access.name() + ": " + result + ", " + result;
-                })
-                .toList();
+    private static String expectedOfJava(Access access) {
+        String result = switch (access.expected()) {
+            case ALLOWED -> AccessProgram.DONE;
+            case DENIED -> "TopicAuthorizationException: Not authorized to access topics: [orders]";
+            case UNKNOWN ->
+                access.mechanism().isEmpty()
+                        ? "SslAuthenticationException"
+                        : "SaslAuthenticationException: " + refusal(access);
+        };
+        return result + ", " + result;
     }
 
     /** What the broker answers to an unknown user. */

@@ -1,4 +1,4 @@
-/** Secured listeners, tested with clients of several versions and beside Kafka. Each node has its own process. */
+/** Secured listeners, tested with clients of several versions and beside Kafka. */
 @NullMarked
 package io.highwater.itests.security;
 
