@@ -36,6 +36,8 @@ import org.junit.jupiter.api.Test;
         config = {
             "highwater.state.max.bytes=" + LargeGroupsIT.MAX_BYTES,
             "highwater.http.port=0",
+            // For each record, Kafka's coordinator goes through all share partitions of its own partition.
+            "share.coordinator.state.topic.num.partitions=10",
             "group.streams.initial.rebalance.delay.ms=0"
         })
 class LargeGroupsIT {
@@ -70,7 +72,9 @@ class LargeGroupsIT {
         }
         for (int group = 0; group < 500; group++) {
             int id = group;
-            await().pollDelay(Duration.ZERO).until(() -> sharedPartitions(joinShareGroup(id)) == PARTITIONS);
+            await().pollInSameThread()
+                    .pollDelay(Duration.ZERO)
+                    .until(() -> sharedPartitions(joinShareGroup(id)) == PARTITIONS);
         }
 
         Scrape metrics = Scrape.of(cluster.broker(1));
@@ -113,7 +117,8 @@ class LargeGroupsIT {
                 .setGroupId("workers-" + group)
                 .setMemberId("member")
                 .setSubscribedTopicNames(List.of("jobs"));
-        return await().pollDelay(Duration.ZERO)
+        return await().pollInSameThread()
+                .pollDelay(Duration.ZERO)
                 .until(
                         () -> RawRequests.ask(
                                         cluster.broker(1),
