@@ -111,7 +111,7 @@ class BalancerIT {
 
     @Test
     void aThrottledDrainIsVisibleSurvivesARestartOfAllAndLeavesTheOperatorsThrottle() throws Exception {
-        start(3, RATE + "=1024", "highwater.http.port=0");
+        start(3, RATE + "=1024", "highwater.http.port=0", "broker.session.timeout.ms=4000");
         cluster.createTopic("orders", List.of(List.of(1, 2)), Map.of("follower.replication.throttled.replicas", "0:2"));
         set("follower.replication.throttled.rate", "123456789");
         writeMegabytes("orders", 8);

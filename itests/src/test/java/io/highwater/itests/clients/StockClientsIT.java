@@ -223,7 +223,6 @@ class StockClientsIT {
     }
 
     @Test
-    @HighwaterCluster
     void recordsAndCommittedOffsetsAreKeptOverARestart(HighwaterTestCluster cluster, @BootstrapServers String servers)
             throws Exception {
         cluster.createTopic("kept", 1);

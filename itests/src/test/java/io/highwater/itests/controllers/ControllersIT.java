@@ -30,7 +30,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** A quorum of three controllers. */
-@HighwaterCluster(brokers = 3, config = "leader.imbalance.check.interval.seconds=1")
+@HighwaterCluster(
+        brokers = 3,
+        config = {"leader.imbalance.check.interval.seconds=1", "broker.session.timeout.ms=4000"})
 class ControllersIT {
     private static final String FEATURE = "transaction.version";
 

@@ -38,6 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class BrokenLinksIT {
     private static final String TOPIC = "orders";
     private static final short FETCH_BY_NAME = 11;
+    private static final HttpClient HTTP = HttpClient.newHttpClient();
 
     private HighwaterTestCluster cluster;
     private int controller;
@@ -206,7 +207,6 @@ class BrokenLinksIT {
 
     private static HttpResponse<String> readiness(TestBroker broker) throws Exception {
         URI uri = URI.create("http://127.0.0.1:" + broker.httpPort() + "/readyz");
-        return HttpClient.newHttpClient()
-                .send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString());
+        return HTTP.send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString());
     }
 }

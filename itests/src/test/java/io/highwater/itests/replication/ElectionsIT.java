@@ -29,14 +29,19 @@ import org.apache.kafka.common.errors.EligibleLeadersNotAvailableException;
 import org.apache.kafka.common.errors.PreferredLeaderNotAvailableException;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
-/** Leader elections. Five brokers, so that there is a majority of controllers without two of them. */
+/** Leader elections between brokers 2 and 3. Broker 1 is the only controller, and stays. */
 @HighwaterCluster(
-        brokers = 5,
-        config = {"auto.leader.rebalance.enable=false", "unclean.leader.election.interval.ms=500"})
+        config = {
+            "auto.leader.rebalance.enable=false",
+            "unclean.leader.election.interval.ms=500",
+            "broker.heartbeat.interval.ms=500",
+            "highwater.election.max.wait.ms=5000"
+        })
 class ElectionsIT {
     private static final PartitionCondition NO_LEADER =
             PartitionCondition.of("no leader", state -> state.leader() == -1);
@@ -47,6 +52,12 @@ class ElectionsIT {
 
     ElectionsIT(HighwaterTestCluster cluster) {
         this.cluster = cluster;
+    }
+
+    @BeforeAll
+    static void addBrokers(HighwaterTestCluster cluster) {
+        cluster.addBroker();
+        cluster.addBroker();
     }
 
     @BeforeEach
@@ -61,31 +72,31 @@ class ElectionsIT {
 
     @Test
     void aPreferredElectionMakesThePreferredReplicaLeader() throws Exception {
-        cluster.createTopic(topic, List.of(List.of(1, 2, 3)), Map.of());
-        cluster.broker(1).restart();
-        cluster.await(topic, 0, inSyncReplicas(1, 2, 3).and(leader(2)));
+        cluster.createTopic(topic, List.of(List.of(2, 3, 1)), Map.of());
+        cluster.broker(2).restart();
+        cluster.await(topic, 0, inSyncReplicas(1, 2, 3).and(leader(3)));
 
         assertThat(elect(ElectionType.PREFERRED)).isEmpty();
 
-        cluster.await(topic, 0, leader(1));
+        cluster.await(topic, 0, leader(2));
         assertThat(elect(ElectionType.PREFERRED)).get().isInstanceOf(ElectionNotNeededException.class);
     }
 
     @Test
     void aStoppedPreferredReplicaIsNotElected() throws Exception {
-        cluster.createTopic(topic, List.of(List.of(1, 2, 3)), Map.of());
-        cluster.broker(1).stop();
+        cluster.createTopic(topic, List.of(List.of(2, 3, 1)), Map.of());
+        cluster.broker(2).stop();
 
         Optional<Throwable> refusal = elect(ElectionType.PREFERRED);
 
         assertThat(refusal).get().isInstanceOf(PreferredLeaderNotAvailableException.class);
-        cluster.await(topic, 0, leader(2).and(inSyncReplicas(2, 3)));
+        cluster.await(topic, 0, leader(3).and(inSyncReplicas(1, 3)));
     }
 
     @Test
     void aRequestedUncleanElectionLosesRecordsThatOnlyTheOldLeaderHad() throws Exception {
         leaderStopsWithFiveRecordsThatTheOtherReplicaLacks(Map.of());
-        cluster.broker(2).start();
+        cluster.broker(3).start();
         assertThat(cluster.state(topic, 0).leader()).isEqualTo(-1);
 
         assertThat(elect(ElectionType.UNCLEAN)).isEmpty();
@@ -104,7 +115,7 @@ class ElectionsIT {
             beforeTheLeaderStops = () -> readUpTo(10, reader);
             leaderStopsWithFiveRecordsThatTheOtherReplicaLacks(Map.of("unclean.leader.election.enable", "true"));
 
-            cluster.broker(2).start();
+            cluster.broker(3).start();
 
             assertTheOtherReplicaLeadsAndTheOldLeaderFollows();
             assertThat(readUpTo(6, reader)).containsExactly(topic + "-10");
@@ -114,7 +125,7 @@ class ElectionsIT {
     @Test
     void enablingUncleanElectionLaterElectsAnOutOfSyncReplica() throws Exception {
         leaderStopsWithFiveRecordsThatTheOtherReplicaLacks(Map.of());
-        cluster.broker(2).start();
+        cluster.broker(3).start();
 
         Clients.admin(cluster)
                 .incrementalAlterConfigs(Map.of(
@@ -136,61 +147,61 @@ class ElectionsIT {
 
     @Test
     void anEligibleReplicaMayLeadAfterACleanShutdown() {
-        cluster.createTopic(topic, List.of(List.of(1, 2)), Map.of("min.insync.replicas", "2"));
+        cluster.createTopic(topic, List.of(List.of(2, 3)), Map.of("min.insync.replicas", "2"));
         List<String> written = Clients.writeNumbered(cluster.bootstrapServers(), topic, 0, 5, Map.of());
+        cluster.broker(3).stop();
+        cluster.await(topic, 0, inSyncReplicas(2));
+        soon().untilAsserted(() -> assertThat(ids(described().elr())).containsExactly(3));
         cluster.broker(2).stop();
-        cluster.await(topic, 0, inSyncReplicas(1));
-        soon().untilAsserted(() -> assertThat(ids(described().elr())).containsExactly(2));
-        cluster.broker(1).stop();
         cluster.await(topic, 0, NO_LEADER.and(inSyncReplicas()));
-        soon().untilAsserted(() -> assertThat(ids(described().elr())).containsExactlyInAnyOrder(1, 2));
+        soon().untilAsserted(() -> assertThat(ids(described().elr())).containsExactlyInAnyOrder(2, 3));
 
+        cluster.broker(3).start();
+
+        cluster.await(topic, 0, leader(3).and(inSyncReplicas(3)));
+        soon().untilAsserted(() -> assertThat(ids(described().elr())).containsExactly(2));
         cluster.broker(2).start();
-
-        cluster.await(topic, 0, leader(2).and(inSyncReplicas(2)));
-        soon().untilAsserted(() -> assertThat(ids(described().elr())).containsExactly(1));
-        cluster.broker(1).start();
-        cluster.await(topic, 0, leader(2).and(inSyncReplicas(1, 2)));
+        cluster.await(topic, 0, leader(3).and(inSyncReplicas(2, 3)));
         soon().untilAsserted(() -> assertThat(described().elr()).isEmpty());
         assertThat(Clients.readValues(cluster.bootstrapServers(), topic)).isEqualTo(written);
     }
 
     @Test
     void anEligibleReplicaMayNotLeadAfterACrash() {
-        cluster.createTopic(topic, List.of(List.of(1, 2)), Map.of("min.insync.replicas", "2"));
+        cluster.createTopic(topic, List.of(List.of(2, 3)), Map.of("min.insync.replicas", "2"));
         List<String> written = Clients.writeNumbered(cluster.bootstrapServers(), topic, 0, 5, Map.of());
-        cluster.broker(2).kill();
-        cluster.await(topic, 0, inSyncReplicas(1));
-        cluster.broker(1).stop();
-        cluster.await(topic, 0, NO_LEADER.and(eligible(1, 2)));
+        cluster.broker(3).kill();
+        cluster.await(topic, 0, inSyncReplicas(2));
+        cluster.broker(2).stop();
+        cluster.await(topic, 0, NO_LEADER.and(eligible(2, 3)));
 
+        cluster.broker(3).start();
+
+        cluster.await(topic, 0, NO_LEADER.and(eligible(2)));
+        cluster.awaitFenced(3, false);
+        soon().untilAsserted(() -> assertThat(ids(described().lastKnownElr())).containsExactly(2));
         cluster.broker(2).start();
-
-        cluster.await(topic, 0, NO_LEADER.and(eligible(1)));
-        cluster.awaitFenced(2, false);
-        soon().untilAsserted(() -> assertThat(ids(described().lastKnownElr())).containsExactly(1));
-        cluster.broker(1).start();
-        cluster.await(topic, 0, leader(1).and(inSyncReplicas(1, 2)));
+        cluster.await(topic, 0, leader(2).and(inSyncReplicas(2, 3)));
         assertThat(Clients.readValues(cluster.bootstrapServers(), topic)).isEqualTo(written);
     }
 
     private void leaderStopsWithFiveRecordsThatTheOtherReplicaLacks(Map<String, String> configs) {
-        cluster.createTopic(topic, List.of(List.of(1, 2)), configs);
+        cluster.createTopic(topic, List.of(List.of(2, 3)), configs);
         Clients.writeNumbered(cluster.bootstrapServers(), topic, 0, 5, Map.of());
-        cluster.await(topic, 0, logEndOffset(2, 5));
-        cluster.broker(2).stop();
-        cluster.await(topic, 0, inSyncReplicas(1));
+        cluster.await(topic, 0, logEndOffset(3, 5));
+        cluster.broker(3).stop();
+        cluster.await(topic, 0, inSyncReplicas(2));
         Clients.writeNumbered(cluster.bootstrapServers(), topic, 5, 10, Map.of());
         beforeTheLeaderStops.run();
-        cluster.broker(1).kill();
+        cluster.broker(2).kill();
         cluster.await(topic, 0, NO_LEADER);
     }
 
     private void assertTheOtherReplicaLeadsAndTheOldLeaderFollows() {
-        cluster.await(topic, 0, leader(2).and(inSyncReplicas(2)).and(logEndOffset(2, 5)));
+        cluster.await(topic, 0, leader(3).and(inSyncReplicas(3)).and(logEndOffset(3, 5)));
         Clients.writeNumbered(cluster.bootstrapServers(), topic, 10, 11, Map.of());
-        cluster.broker(1).start();
-        cluster.await(topic, 0, leader(2).and(inSyncReplicas(1, 2)).and(logEndOffset(1, 6)));
+        cluster.broker(2).start();
+        cluster.await(topic, 0, leader(3).and(inSyncReplicas(2, 3)).and(logEndOffset(2, 6)));
         assertThat(Clients.readValues(cluster.bootstrapServers(), topic))
                 .containsExactly(topic + "-0", topic + "-1", topic + "-2", topic + "-3", topic + "-4", topic + "-10");
     }

@@ -25,20 +25,30 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.NotEnoughReplicasException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
 /** Writes and deletions while fewer replicas are in sync than {@code min.insync.replicas}. */
 @HighwaterCluster(
-        brokers = 3,
-        config = {"auto.leader.rebalance.enable=false", "replica.lag.time.max.ms=3600000"})
+        config = {
+            "auto.leader.rebalance.enable=false",
+            "replica.lag.time.max.ms=3600000",
+            "broker.heartbeat.interval.ms=500"
+        })
 class MinInSyncIT {
     private final HighwaterTestCluster cluster;
     private String topic = "";
 
     MinInSyncIT(HighwaterTestCluster cluster) {
         this.cluster = cluster;
+    }
+
+    /** It is no controller, so it can stop. */
+    @BeforeAll
+    static void addFollower(HighwaterTestCluster cluster) {
+        cluster.addBroker();
     }
 
     @BeforeEach

@@ -43,7 +43,11 @@ import org.junit.jupiter.api.TestInfo;
 /** Replicas are created, moved and deleted by reassignments, new partitions and deleted topics. */
 @HighwaterCluster(
         brokers = 3,
-        config = {"log.segment.delete.delay.ms=100", "auto.leader.rebalance.enable=false"})
+        config = {
+            "log.segment.delete.delay.ms=100",
+            "auto.leader.rebalance.enable=false",
+            "broker.session.timeout.ms=4000"
+        })
 class ReassignmentIT {
     private final HighwaterTestCluster cluster;
     private String topic = "";

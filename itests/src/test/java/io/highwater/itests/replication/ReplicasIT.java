@@ -50,7 +50,8 @@ import org.junit.jupiter.api.TestInfo;
         config = {
             "auto.leader.rebalance.enable=false",
             "replica.high.watermark.checkpoint.interval.ms=100",
-            "log.retention.check.interval.ms=100"
+            "log.retention.check.interval.ms=100",
+            "broker.session.timeout.ms=4000"
         })
 class ReplicasIT {
     private static final int MEBIBYTE = 1 << 20;
