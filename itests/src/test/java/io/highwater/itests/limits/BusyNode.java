@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.CreateTopicsOptions;
@@ -61,6 +62,7 @@ final class BusyNode implements AutoCloseable {
     private static final String SMALL_TOPIC = "small";
     static final String SCRAM_USER = "scram";
     static final String TOKEN = "a-token-for-this-test";
+    private static final String REQUEST_HEAP = "highwater_network_request_heap_bytes";
     private static final int HOUR_MS = 3_600_000;
     private static final String LOGIN = "org.apache.kafka.common.security.plain.PlainLoginModule required";
 
@@ -78,7 +80,8 @@ final class BusyNode implements AutoCloseable {
         process = ProcessCluster.in(directory)
                 .listeners("CLIENTS")
                 .http()
-                .javaOptions("-Xmx256m", "-XX:+ExitOnOutOfMemoryError")
+                // Full pools must fit in the old generation, or each collection is a full one.
+                .javaOptions("-Xmx256m", "-Xmn48m", "-XX:+ExitOnOutOfMemoryError")
                 .build()
                 .node(1);
         ports = List.of(
@@ -196,22 +199,21 @@ final class BusyNode implements AutoCloseable {
                 .atMost(Duration.ofSeconds(90))
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(200))
-                .until(() -> metric("highwater_network_request_heap_bytes") == 0);
+                .until(() -> memoryMetrics().get(REQUEST_HEAP) == 0);
     }
 
-    /** The value of the first series that begins so. */
-    double metric(String start) throws IOException, InterruptedException {
+    /** The series of memory, from one scrape, which takes long if there are many offsets. */
+    Map<String, Double> memoryMetrics() throws IOException, InterruptedException {
         assertAlive();
         var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + ports.get(2) + "/metrics"))
                 .header("Authorization", "Bearer " + TOKEN)
                 .build();
-        String metrics =
-                http.send(request, HttpResponse.BodyHandlers.ofString()).body();
-        String line = metrics.lines()
-                .filter(each -> each.startsWith(start))
-                .findFirst()
-                .orElseThrow();
-        return Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1));
+        return http.send(request, HttpResponse.BodyHandlers.ofString())
+                .body()
+                .lines()
+                .filter(line -> line.startsWith("highwater_memory_") || line.startsWith(REQUEST_HEAP))
+                .map(line -> line.split(" ", 2))
+                .collect(Collectors.toMap(words -> words[0], words -> Double.valueOf(words[1])));
     }
 
     /** They make an answer of megabytes over HTTP. */
@@ -236,6 +238,10 @@ final class BusyNode implements AutoCloseable {
         try (JvmMemory memory = new JvmMemory(process.pid())) {
             return (memory.heapBytes() >> 20) + " MiB of heap, " + (memory.directBytes() >> 20) + " MiB direct";
         }
+    }
+
+    CpuWatch watchCpu() {
+        return new CpuWatch(process.pid());
     }
 
     String log() {
@@ -285,10 +291,11 @@ final class BusyNode implements AutoCloseable {
                 "sasl.jaas.config", LOGIN + " username=\"bystander\" password=\"bystander\";"));
     }
 
+    /** Behind the one record of most partitions, so that a scrape need not read it for the lag in time. */
     private KafkaFuture<Void> commit(String group, String metadata) {
         Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
         for (int i = 0; i < PARTITIONS; i++) {
-            offsets.put(new TopicPartition(TOPIC, i), new OffsetAndMetadata(0, metadata));
+            offsets.put(new TopicPartition(TOPIC, i), new OffsetAndMetadata(1, metadata));
         }
         return admin.alterConsumerGroupOffsets(group, offsets).all();
     }

@@ -11,6 +11,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -55,28 +58,35 @@ class FullPoolsIT {
 
     private static void fillTogether(BusyNode node, List<Pool> pools) throws Exception {
         try (PoolFillers fillers = new PoolFillers(node)) {
+            Map<String, Double> metrics = node.memoryMetrics();
             // The other fillers need new connections, and the metrics need room for their answer.
             for (Pool pool : pools.stream()
                     .sorted(Comparator.comparing(Pool.CONNECTIONS::equals))
                     .toList()) {
-                String shortages = "highwater_memory_pool_shortages_total{pool=\"" + pool.label();
-                double before = node.metric(shortages);
-                await(pool + " is full")
+                String shortages = series("shortages_total", pool);
+                double before = metrics.get(shortages);
+                metrics = await(pool + " is full")
                         .atMost(Duration.ofSeconds(90))
                         .pollInterval(Duration.ofMillis(10))
-                        .until(() -> {
-                            fillers.addSome(pool);
-                            return node.metric(shortages) > before;
-                        });
+                        .until(
+                                () -> {
+                                    fillers.addSome(pool);
+                                    return node.memoryMetrics();
+                                },
+                                now -> now.get(shortages) > before);
             }
             System.out.printf("%s: %s%n", pools, node.memoryInWords());
         }
         node.assertWriteIsServed();
-        for (Pool pool : List.of(Pool.FRAMES, Pool.REQUESTS, Pool.RESPONSES, Pool.LOGINS)) {
-            await(pool + " is empty")
-                    .atMost(Duration.ofSeconds(90))
-                    .until(() -> node.metric("highwater_memory_pool_bytes{pool=\"" + pool.label()) == 0);
-        }
+        Map<String, Double> empty = Stream.of(Pool.FRAMES, Pool.REQUESTS, Pool.RESPONSES, Pool.LOGINS)
+                .collect(Collectors.toMap(pool -> series("bytes", pool), pool -> 0.0));
+        await().atMost(Duration.ofSeconds(90))
+                .pollInterval(Duration.ofMillis(500))
+                .untilAsserted(() -> assertThat(node.memoryMetrics()).containsAllEntriesOf(empty));
         assertThat(node.log()).doesNotContain("OutOfMemoryError", "direct buffer memory");
+    }
+
+    private static String series(String name, Pool pool) {
+        return "highwater_memory_pool_" + name + "{pool=\"" + pool.label() + "\"}";
     }
 }

@@ -43,11 +43,17 @@ class HttpCostIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final long MIB = 1 << 20;
 
-    /** Far more than may work on one route. */
-    private static final int CROWD = 150;
+    /** Far more than may work or wait on one route. */
+    private static final int CROWD = 30;
 
-    /** Also far more. Each answer of {@code why} is small, but looks at all offsets, which takes up to a second. */
-    private static final int CROWD_OF_WHY = 30;
+    /** For answers above {@link #LARGE_BYTES}. */
+    private static final int LARGE_CROWD = 150;
+
+    /** A large crowd of smaller answers would hold only a third of {@link #MOST_HELD_BYTES}. */
+    private static final long LARGE_BYTES = MIB / 4;
+
+    /** For an answer whose size is not announced: what an unread scrape holds. */
+    private static final long STREAM_BYTES = 2 * MIB;
 
     /** A crowd asks for no more than this. It is more than {@link #MOST_HELD_BYTES}. */
     private static final long UNREAD_BYTES = 150 * MIB;
@@ -60,6 +66,7 @@ class HttpCostIT {
 
     private String servers;
     private int http;
+    private long pid;
     private int sent;
     private long idleBytes;
     private Admin admin;
@@ -105,6 +112,7 @@ class HttpCostIT {
         List<HttpAsk> all = HttpAsk.allFor(route, TOPIC);
         List<HttpAsk> served = new ArrayList<>();
         long largestBytes = 1;
+
         for (HttpAsk ask : all) {
             Head head = askAlone(ask, user);
             if (user.equals(NOBODY) && !route.matches("GET /(healthz|readyz[?]verbose=|readyz/in-sync)")) {
@@ -114,11 +122,11 @@ class HttpCostIT {
             }
             if (head.status() == 200 && !ask.isLong()) {
                 served.add(ask);
-                largestBytes = Math.max(largestBytes, head.bytes());
+                largestBytes = Math.max(largestBytes, head.bytes() == 0 ? STREAM_BYTES : head.bytes());
             }
         }
         List<HttpAsk> asks = served.isEmpty() ? all.subList(0, 1) : served;
-        int size = served.isEmpty() ? CROWD / 10 : route.startsWith("GET /api/why") ? CROWD_OF_WHY : CROWD;
+        int size = served.isEmpty() ? CROWD / 2 : largestBytes > LARGE_BYTES ? LARGE_CROWD : CROWD;
         leaveUnread(asks, user, (int) Math.min(size, UNREAD_BYTES / largestBytes));
         try (HttpCrowd hangsUp = new HttpCrowd(http)) {
             send(hangsUp, asks, user, size);
@@ -135,10 +143,11 @@ class HttpCostIT {
                     .repeat(ahead)
                     .getBytes(ISO_8859_1));
 
-            await().atMost(TIMEOUT)
-                    .pollInSameThread()
-                    .pollDelay(Duration.ZERO)
-                    .until(() -> crowd.isAnswered(1_000) || answersFillTheirPool());
+            await().atMost(TIMEOUT).pollInSameThread().pollDelay(Duration.ZERO).until(() -> {
+                // A scrape is costly, and would further slow down a node that is still answering.
+                CpuWatch cpu = new CpuWatch(pid);
+                return crowd.isAnswered(500) || (cpu.hasBeenIdle() && answersFillTheirPool());
+            });
             if (user.equals(ADMIN)) {
                 assertLittleIsHeld(asks.get(0));
             }
@@ -184,9 +193,9 @@ class HttpCostIT {
     private void flood() throws Exception {
         byte[] requests =
                 "GET /healthz HTTP/1.1\r\nHost: a\r\n\r\n".repeat(3_000).getBytes(ISO_8859_1);
-        for (int round = 0; round < 3; round++) {
+        for (int round = 0; round < 2; round++) {
             try (HttpCrowd crowd = new HttpCrowd(http, Loopback.assume("127.0.0.3"))) {
-                for (int i = 0; i < CROWD; i++) {
+                for (int i = 0; i < LARGE_CROWD; i++) {
                     crowd.send(requests);
                 }
                 assertBystanderIsServed();
@@ -323,6 +332,7 @@ class HttpCostIT {
         http = node.port(ProcessCluster.HTTP);
         node.start();
         node.awaitServing();
+        pid = node.pid();
         return node;
     }
 }

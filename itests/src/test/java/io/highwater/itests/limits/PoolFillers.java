@@ -47,16 +47,16 @@ final class PoolFillers implements AutoCloseable {
         this.node = node;
     }
 
-    /** Adds clients for about a tenth of the pool. */
+    /** Adds clients for about half of the pool. */
     void addSome(Pool pool) throws IOException {
         switch (pool) {
-            case FRAMES -> repeat(6, () -> sendLater(logIn(), UNFINISHED_UPLOAD));
-            case REQUESTS -> repeat(2, () -> sendLater(logIn(), RawConnection.frame(wideFetch(), 11)));
-            case RESPONSES -> repeat(2, this::askForAllOffsets);
-            case HTTP -> repeat(3, this::askOverHttp);
-            case HTTP_REQUESTS -> repeat(10, () -> connect(2).getOutputStream().write(UNFINISHED_HTTP_REQUEST));
-            case CONNECTIONS -> repeat(40, () -> connect(3).getOutputStream().write(UNFINISHED_HANDSHAKE));
-            case LOGINS -> repeat(2, this::beginLargeLogin);
+            case FRAMES -> repeat(32, () -> sendLater(logIn(), UNFINISHED_UPLOAD));
+            case REQUESTS -> repeat(6, () -> sendLater(logIn(), RawConnection.frame(wideFetch(), 11)));
+            case RESPONSES -> repeat(18, this::askForAllOffsets);
+            case HTTP -> repeat(15, this::askOverHttp);
+            case HTTP_REQUESTS -> repeat(75, () -> connect(2).getOutputStream().write(UNFINISHED_HTTP_REQUEST));
+            case CONNECTIONS -> repeat(250, () -> connect(3).getOutputStream().write(UNFINISHED_HANDSHAKE));
+            case LOGINS -> repeat(12, this::beginLargeLogin);
             default -> throw new IllegalArgumentException("nothing fills " + pool);
         }
     }

@@ -13,8 +13,11 @@ import org.apache.kafka.common.protocol.ApiMessage;
 
 /** Sends one {@link Shape} after the other to a node, as large and as often as hurts most, and checks the node. */
 final class RequestWalk {
-    /** After this time without a response, a request counts as waiting. That only decides how many more are sent. */
-    private static final int WAITS_AFTER_MS = 1_500;
+    /** A request counts as waiting if the node is idle for so long. That only decides how many more are sent. */
+    private static final int IDLE_MS = 500;
+
+    /** Then the bystander asks, although a request of a crowd has no response yet. */
+    private static final int CROWD_MS = 1_500;
 
     /** Against hangs. */
     private static final int MAX_WORK_MS = 90_000;
@@ -24,6 +27,11 @@ final class RequestWalk {
 
     /** Unread responses of this size together are more than the node's memory. */
     private static final long UNREAD_BYTES = 300L << 20;
+
+    /** Few, because each request of a session works on all of its partitions. */
+    private static final int PARTITIONS_OF_SESSION = 40;
+
+    private static final int SESSIONS = 20;
 
     /** For 800 partitions. With a copy of a long id in each, they would take 25 MiB. */
     private static final long MAX_SESSIONS_BYTES = 10L << 20;
@@ -63,9 +71,9 @@ final class RequestWalk {
             if (step.shape().array().isEmpty() && step.shape().sessionEpochField() != null) {
                 growSessions(step, 2);
                 long heapBytes = node.heapBytes();
-                growSessions(step, 4);
+                growSessions(step, SESSIONS);
                 assertThat(node.heapBytes() - heapBytes)
-                        .as("the heap of four more sessions")
+                        .as("the heap of %d more sessions", SESSIONS)
                         .isLessThan(MAX_SESSIONS_BYTES);
             }
             node.assertBystanderIsServed();
@@ -93,22 +101,18 @@ final class RequestWalk {
     /** Halves the array until the node keeps the connection. Then several clients send that at once, and read nothing. */
     private String sendLargest(Step step) throws IOException {
         Shape shape = step.shape();
-        int elements = Math.min(
-                new ShapedRequest(shape, usual, Map.of()).maxElements(),
-                2 * fitted.getOrDefault(shape.kind(), ShapedRequest.MAX_ELEMENTS));
-        int sizeBytes = send(step, elements).awaitSize(WAITS_AFTER_MS);
+        ShapedRequest request = new ShapedRequest(shape, usual);
+        int elements =
+                Math.min(request.maxElements(), 2 * fitted.getOrDefault(shape.kind(), ShapedRequest.MAX_ELEMENTS));
+        int sizeBytes = awaitSize(shape, send(step, request, elements));
         while (sizeBytes == RawConnection.CLOSED && elements > 1) {
             elements /= 2;
-            sizeBytes = send(step, elements).awaitSize(WAITS_AFTER_MS);
+            sizeBytes = awaitSize(shape, send(step, request, elements));
         }
         if (sizeBytes == RawConnection.CLOSED) {
             return "closes the connection";
         }
         fitted.put(shape.kind(), elements);
-        if (sizeBytes == RawConnection.SILENT && !shape.mayWait()) {
-            sizeBytes = open.get(open.size() - 1).awaitSize(MAX_WORK_MS);
-            assertThat(sizeBytes).as("a response, or the end of the connection").isNotEqualTo(RawConnection.SILENT);
-        }
         int more = sizeBytes == RawConnection.SILENT
                 ? MANY
                 : shape.version() < shape.api().latestVersion()
@@ -116,23 +120,35 @@ final class RequestWalk {
                         : sizeBytes > UNREAD_BYTES / MANY ? (int) (UNREAD_BYTES / sizeBytes) : FEW;
         List<RawConnection> crowd = new ArrayList<>();
         for (int i = 0; i < more; i++) {
-            crowd.add(send(step, elements));
+            crowd.add(send(step, request, elements));
         }
-        int waitMs = WAITS_AFTER_MS;
+        int waitMs = CROWD_MS;
         for (RawConnection connection : crowd) {
             waitMs = connection.awaitSize(waitMs) == RawConnection.SILENT ? 1 : waitMs;
         }
         return elements + " elements: " + (sizeBytes == RawConnection.SILENT ? "waits" : sizeBytes + " bytes");
     }
 
-    private RawConnection send(Step step, int elements) throws IOException {
+    /** Silent only if the request waits. One that a slow node has not yet refused must not be sent by a crowd. */
+    private int awaitSize(Shape shape, RawConnection connection) throws IOException {
+        for (int waitedMs = 0; waitedMs < MAX_WORK_MS; waitedMs += IDLE_MS) {
+            CpuWatch cpu = node.watchCpu();
+            int sizeBytes = connection.awaitSize(IDLE_MS);
+            if (sizeBytes != RawConnection.SILENT || (shape.mayWait() && cpu.hasBeenIdle())) {
+                return sizeBytes;
+            }
+        }
+        throw new AssertionError("neither a response, nor the end of the connection");
+    }
+
+    private RawConnection send(Step step, ShapedRequest request, int elements) throws IOException {
         RawConnection connection = connect(step);
         Map<String, Object> fixed = new HashMap<>();
         if ("share_session_epoch".equals(step.shape().sessionEpochField())) {
             fixed.put("member_id", "m" + members++);
             call(connection, opening(step.shape()), fixed, 0, 0);
         }
-        connection.send(new ShapedRequest(step.shape(), usual, fixed).frame(elements));
+        connection.send(request.frame(elements, fixed));
         return connection;
     }
 
@@ -147,7 +163,7 @@ final class RequestWalk {
             Map<String, Object> fixed = new HashMap<>(Map.of("member_id", "m" + members++));
             int first = session % 2 * BusyNode.PARTITIONS;
             ApiMessage response = call(connection, step.shape(), fixed, 0, first);
-            for (int epoch = 1; epoch < BusyNode.PARTITIONS && response != null; epoch++) {
+            for (int epoch = 1; epoch < PARTITIONS_OF_SESSION && response != null; epoch++) {
                 if (response instanceof FetchResponseData fetch) {
                     fixed.put("session_id", fetch.sessionId());
                 }
@@ -171,7 +187,7 @@ final class RequestWalk {
                 partition,
                 "partition_index",
                 partition));
-        connection.send(new ShapedRequest(shape, usual, all).frame(1));
+        connection.send(new ShapedRequest(shape, usual).frame(1, all));
         return connection.receive(shape.api(), shape.version());
     }
 

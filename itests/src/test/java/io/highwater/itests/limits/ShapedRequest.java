@@ -2,7 +2,10 @@ package io.highwater.itests.limits;
 
 import io.highwater.itests.limits.Shape.Fill;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.types.BoundField;
 import org.apache.kafka.common.protocol.types.CompactArrayOf;
@@ -27,13 +30,21 @@ final class ShapedRequest {
 
     private final Shape shape;
     private final UsualValues usual;
-    private final Map<String, Object> fixed;
 
-    /** @param fixed values by the names of their fields */
-    ShapedRequest(Shape shape, UsualValues usual, Map<String, Object> fixed) {
+    /** Saves their search in each of a million elements. */
+    private final Map<Type, Map<String, Optional<Object>>> usualValues = new HashMap<>();
+
+    private Map<String, Object> fixed = Map.of();
+
+    /** The longest array so far. A shorter one is a copy of its beginning. */
+    private byte[] longest = new byte[0];
+
+    /** By a number of elements: where they end in {@link #longest}. */
+    private int[] ends = {0};
+
+    ShapedRequest(Shape shape, UsualValues usual) {
         this.shape = shape;
         this.usual = usual;
-        this.fixed = fixed;
     }
 
     /** The number of elements in the largest frame. */
@@ -41,12 +52,14 @@ final class ShapedRequest {
         if (shape.array().isEmpty()) {
             return 1;
         }
-        int elementBytes = (frame(11).remaining() - frame(1).remaining()) / 10;
+        int elementBytes = (frame(11, Map.of()).remaining() - frame(1, Map.of()).remaining()) / 10;
         // Later numbers have more digits.
         return Math.min(MAX_ELEMENTS, (MAX_BYTES - MAX_ELEMENT_BYTES) / (elementBytes + elementBytes / 2 + 1));
     }
 
-    ByteBuffer frame(int elements) {
+    /** @param values by the names of their fields; those in the long array must be the same in each call */
+    ByteBuffer frame(int elements, Map<String, Object> values) {
+        fixed = values;
         FRAME.clear()
                 .putInt(0)
                 .putShort(shape.api().id)
@@ -95,20 +108,44 @@ final class ShapedRequest {
         } else {
             FRAME.putInt(count);
         }
-        int first = FRAME.position();
-        int elementBytes = 0;
-        for (int i = 0; i < count; i++) {
-            if (i > 0 && shape.fill() == Fill.REPEATED) {
-                FRAME.put(FRAME.array(), first, elementBytes);
-            } else {
-                write(type.arrayElementType().orElseThrow(), name, path, elements, isLong ? i : index);
-                elementBytes = FRAME.position() - first;
-            }
+        Type element = type.arrayElementType().orElseThrow();
+        if (isLong) {
+            writeLongArray(element, name, path, elements);
+        } else if (count > 0) {
+            write(element, name, path, elements, index);
         }
     }
 
+    private void writeLongArray(Type element, String name, String path, int elements) {
+        if (elements < ends.length) {
+            FRAME.put(longest, 0, ends[elements]);
+            return;
+        }
+        int first = FRAME.position();
+        ends = new int[elements + 1];
+        for (int i = 0; i < elements; i++) {
+            if (i > 0 && shape.fill() == Fill.REPEATED) {
+                FRAME.put(FRAME.array(), first, ends[1]);
+            } else {
+                write(element, name, path, elements, i);
+            }
+            ends[i + 1] = FRAME.position() - first;
+        }
+        longest = Arrays.copyOfRange(FRAME.array(), first, FRAME.position());
+    }
+
+    private Object usualValueOf(Type type, String name) {
+        Map<String, Optional<Object>> ofType = usualValues.computeIfAbsent(type, any -> new HashMap<>());
+        Optional<Object> value = ofType.get(name);
+        if (value == null) {
+            value = Optional.ofNullable(usual.of(shape.api(), type, name));
+            ofType.put(name, value);
+        }
+        return value.orElse(null);
+    }
+
     private Object valueOf(Type type, String name, int index) {
-        Object value = fixed.containsKey(name) ? fixed.get(name) : usual.of(shape.api(), type, name);
+        Object value = fixed.containsKey(name) ? fixed.get(name) : usualValueOf(type, name);
         boolean isText = value instanceof String
                 || value instanceof ByteBuffer
                 || (value == null && type.toString().endsWith("STRING"));
