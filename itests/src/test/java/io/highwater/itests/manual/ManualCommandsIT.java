@@ -3,7 +3,11 @@ package io.highwater.itests.manual;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.highwater.itests.rig.RawRequests;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,6 +19,12 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.apache.kafka.common.message.DeleteTopicsRequestData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.DeleteTopicsRequest;
+import org.apache.kafka.common.requests.DeleteTopicsResponse;
+import org.apache.kafka.common.requests.MetadataRequest;
+import org.apache.kafka.common.requests.MetadataResponse;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -27,7 +37,10 @@ class ManualCommandsIT {
     private static final String DATA = "/var/lib/highwater/data";
 
     private static final String BACKUP_ID = "20261229T231500Z-1a2b3c4d";
-    private static final String CLUSTER = "--bootstrap-server node1:9092";
+    private static final String NODE_1 = Terminal.addressOf(1) + ":9092";
+
+    private static final String HEALTHY = "No trouble was found";
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     /** It needs a dynamic quorum. */
     private static final Set<String> NOT_RUN = Set.of("Add or remove a controller");
@@ -96,11 +109,16 @@ class ManualCommandsIT {
         }
         nodes.values().forEach(node -> node.awaitLine("serves after"));
         onNode(1, next("Run on several machines"));
-        onNode(1, "kafka-console-consumer.sh " + CLUSTER + " --topic orders --group billing --timeout-ms 3000");
+        onNode(
+                1,
+                "kafka-consumer-groups.sh --bootstrap-server node1:9092"
+                        + " --group billing --topic orders --reset-offsets --to-earliest --execute");
 
         assertThat(onNode(1, next("Rolling restart"))).contains("Node 1 can stop");
         restart(1);
-        awaitHealthy(next("Rolling restart"));
+        awaitWhy(HEALTHY);
+        String check = next("Rolling restart");
+        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(onNode(1, check)).contains(HEALTHY));
 
         String ofBroker = settings.replace("broker,controller", "broker").replaceAll(",CONTROLLER://.*", "");
         nodes.put(
@@ -108,24 +126,18 @@ class ManualCommandsIT {
                 terminal.start(machine(4, ofBroker), filledIn(next("Add a broker"), 4))
                         .awaitLine("serves after"));
         assertThat(onNode(1, next("Add a broker"))).contains("The cluster is balanced");
-        assertThat(onNode(1, "kafka-topics.sh " + CLUSTER + " --describe")).containsPattern("Replicas: [\\d,]*4");
+        assertThat(brokersWithReplicas()).contains(4);
 
         assertThat(onNode(1, next("Decommission a broker"))).contains("Broker 4 is empty and may go");
         stop(4);
-        await().atMost(Duration.ofMinutes(3))
-                .untilAsserted(
-                        () -> assertThat(onNode(1, "highwater why " + CLUSTER)).contains("The cluster has 3 brokers"));
+        awaitWhy("The cluster has 3 brokers");
 
         stop(3);
         onNode(3, "rm -r " + DATA + "; mkdir " + DATA + "\n" + next("Replace a disk"));
         start(3);
-        awaitHealthy("highwater why " + CLUSTER);
+        awaitWhy(HEALTHY);
         onNode(1, next("A disk is full"));
 
-        onNode(
-                1,
-                "kafka-consumer-groups.sh " + CLUSTER
-                        + " --group billing --topic orders --reset-offsets --to-earliest --execute");
         String backup = onNode(1, next("Back up")).replaceAll("(?s).*The backup (\\S+) is complete.*", "$1");
         assertThat(onNode(1, next("List, verify and expire").replace(BACKUP_ID, backup + " --dry-run")))
                 .contains(backup + " is whole");
@@ -139,7 +151,7 @@ class ManualCommandsIT {
         assertThat(onNode(1, next("Restore a cluster").replace(BACKUP_ID, backup)))
                 .contains("settings back: 1");
 
-        onNode(1, "kafka-topics.sh " + CLUSTER + " --delete --topic orders");
+        deleteTopic("orders");
         assertThat(onNode(1, next("Get a deleted topic back")))
                 .contains("orders is restored", "billing is moved", "--delete-config retention.ms");
         assertThat(onNode(1, next("Get a deleted topic back"))).contains("settings back: 1");
@@ -171,6 +183,7 @@ class ManualCommandsIT {
                 directory.resolve("server.properties"),
                 own.replace(DATA, directory.resolve("data").toString())
                         + "\nhighwater.backup.store=file:" + home.resolve("backups")
+                        + "\noffsets.topic.num.partitions=3"
                         + "\nhighwater.balance.disk.max.percent=100\n"); // however full this machine is
         return directory;
     }
@@ -204,8 +217,32 @@ class ManualCommandsIT {
         start(id);
     }
 
-    private void awaitHealthy(String script) {
-        await().atMost(Duration.ofMinutes(3))
-                .untilAsserted(() -> assertThat(onNode(1, script)).contains("No trouble was found"));
+    // What the manual does not print is done in this JVM, which does not know the names of the machines.
+
+    private static void awaitWhy(String text) {
+        URI why = URI.create("http://" + Terminal.addressOf(1) + ":9404/api/why");
+        await().atMost(TIMEOUT)
+                .pollInterval(Duration.ofMillis(500))
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .untilAsserted(() -> {
+                    try (InputStream answer = why.toURL().openStream()) {
+                        assertThat(answer).asString(StandardCharsets.UTF_8).contains(text);
+                    }
+                });
+    }
+
+    private static Stream<Integer> brokersWithReplicas() {
+        return RawRequests.ask(NODE_1, MetadataRequest.Builder.allTopics().build(), MetadataResponse.class)
+                .topicMetadata()
+                .stream()
+                .flatMap(topic -> topic.partitionMetadata().stream())
+                .flatMap(partition -> partition.replicaIds.stream());
+    }
+
+    private static void deleteTopic(String name) {
+        var body = new DeleteTopicsRequestData().setTopicNames(List.of(name)).setTimeoutMs(60_000);
+        assertThat(RawRequests.ask(NODE_1, new DeleteTopicsRequest.Builder(body).build(), DeleteTopicsResponse.class)
+                        .errorCounts())
+                .containsOnlyKeys(Errors.NONE);
     }
 }

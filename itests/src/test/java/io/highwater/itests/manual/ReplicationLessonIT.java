@@ -66,16 +66,18 @@ class ReplicationLessonIT {
         run(steps.get(commit));
         assertThat(producer.process().onExit()).succeedsWithin(TIMEOUT).returns(0, Process::exitValue);
         assertThat(producer.printed()).isEqualTo(steps.get(write).output());
-        run(steps.subList(commit + 1, steps.size()));
+        run(steps.subList(commit + 1, steps.size() - 1));
+        aReaderWhoLeavesThePageLearnsHowToGoOn();
+        run(steps.get(steps.size() - 1));
 
         assertThat(home.resolve("highwater-lesson")).doesNotExist();
     }
 
-    @Test
-    void aReaderWhoLeavesThePageLearnsHowToGoOn() throws Exception {
-        terminal.run(home, "highwater lesson up && highwater lesson hold");
+    /** At the end of the lesson, broker 2 leads and all are in sync. */
+    private void aReaderWhoLeavesThePageLearnsHowToGoOn() throws Exception {
+        terminal.run(home, "highwater lesson hold");
 
-        assertThat(terminal.run(home, "! highwater lesson fetch 1")).contains("broker 1 is the leader");
+        assertThat(terminal.run(home, "! highwater lesson fetch 2")).contains("broker 2 is the leader");
         assertThat(terminal.run(home, "highwater lesson stop 3")).contains("highwater lesson resume");
         assertThat(terminal.run(home, "! highwater lesson fetch 3")).contains("highwater lesson start 3");
     }

@@ -59,7 +59,7 @@ final class Terminal implements AutoCloseable {
                 Files.copy(script, bin.resolve(script.getFileName()));
             }
         }
-        javaOptions = ShortLivedJvm.optionFile(Program.HIGHWATER, home);
+        javaOptions = ShortLivedJvm.optionFile(Program.HIGHWATER, home) + " -XX:+UseSerialGC -Xms128m";
         String ofKafka = ShortLivedJvm.optionFile(Program.KAFKA, home);
         for (String line : ManualPage.of("packaging/kafka-tool").names(" (kafka-[a-z-]+\\) class=\\S+)")) {
             String[] nameAndClass = line.split("\\) class=", 2);
@@ -79,6 +79,10 @@ final class Terminal implements AutoCloseable {
         for (String address : forEachNode("127.0.9.N\n").lines().toList()) {
             Loopback.assume(address);
         }
+    }
+
+    static String addressOf(int node) {
+        return "127.0.9." + node;
     }
 
     private static String forEachNode(String line) {
