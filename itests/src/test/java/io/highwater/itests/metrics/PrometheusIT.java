@@ -31,7 +31,8 @@ class PrometheusIT {
     /** Those of the demo's topics, of the groups' offsets, and of the transactions' state. */
     private static final int PARTITIONS = 15 + 3 + 3;
 
-    private static final List<Integer> SCRAPE_SECONDS = List.of(5, 15, 60);
+    private static final int SCRAPE_SECONDS = 5;
+    private static final String DEMO = "demo";
     private static final String SINGLE = "single";
 
     /** Alerts that outlast a failure by minutes. */
@@ -50,24 +51,26 @@ class PrometheusIT {
     void alertsAreValidAndPassTheirUnitTests() throws Exception {
         assertThat(PrometheusServer.promtool("check", "rules", Dashboards.RULES.toString()))
                 .contains("SUCCESS: " + Dashboards.alertNames().size());
+        List<String> command = new ArrayList<>(List.of("test", "rules"));
         for (Path tests : Dashboards.RULES_TESTS) {
-            assertThat(PrometheusServer.promtool("test", "rules", tests.toString()))
-                    .contains("SUCCESS");
+            List<Path> parts = RuleTests.split(tests, directory);
+            assertThat(parts).isNotEmpty();
+            parts.forEach(part -> command.add(part.toString()));
         }
+        assertThat(PrometheusServer.promtool(command.toArray(String[]::new))).contains("SUCCESS");
     }
 
-    /** One run for all, because the first line of a rate takes minutes with one scrape a minute. */
     @Test
     void theDemoFillsAllPanelsWhichThenFollowItsFailures() throws Exception {
-        try (LaunchedCluster launched = new LaunchedCluster(directory.resolve("highwater"), 3, "");
+        try (LaunchedCluster launched = new LaunchedCluster(directory.resolve("highwater"), 3, "-XX:+UseSerialGC");
                 SingleTlsNode single = new SingleTlsNode(directory.resolve(SINGLE));
                 PrometheusServer server = new PrometheusServer(directory, jobs(launched, single))) {
             cluster = launched;
             prometheus = server;
             Process demo = cluster.demo();
             onASingleNode(single);
-            SCRAPE_SECONDS.forEach(this::withAScrapeEvery);
-            job = jobOf(5);
+            job = DEMO;
+            Stream.of(60, 15, SCRAPE_SECONDS).forEach(this::withAScrapeEvery);
             underTraffic();
             try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.address(1)))) {
                 createFragileTopics(admin);
@@ -82,16 +85,13 @@ class PrometheusIT {
         }
     }
 
+    /** The second job stands for another cluster, which no panel may mix with the selected one. */
     private static List<Job> jobs(LaunchedCluster demo, SingleTlsNode single) {
         List<String> targets = Stream.of(1, 2, 3).map(demo::httpAddress).toList();
-        return Stream.concat(
-                        SCRAPE_SECONDS.stream().map(seconds -> new Job(jobOf(seconds), seconds, targets, List.of())),
-                        Stream.of(single.job(SINGLE)))
-                .toList();
-    }
-
-    private static String jobOf(int scrapeSeconds) {
-        return "every-" + scrapeSeconds;
+        return List.of(
+                new Job(DEMO, SCRAPE_SECONDS, targets, List.of()),
+                new Job("other", 30, targets, List.of()),
+                single.job(SINGLE));
     }
 
     private void onASingleNode(SingleTlsNode single) throws Exception {
@@ -111,16 +111,16 @@ class PrometheusIT {
         single.stop();
     }
 
+    /** A scrape every 5 s is one every minute on a clock that runs twelve times as fast. */
     private void withAScrapeEvery(int seconds) {
-        job = jobOf(seconds);
         List<Panel> empty = new ArrayList<>(
                 PANELS.stream().filter(panel -> !panel.isFolded()).toList());
         Awaitility.await()
                 .atMost(Duration.ofMinutes(5))
                 .pollDelay(Duration.ZERO)
-                .pollInterval(Duration.ofSeconds(5))
+                .pollInterval(Duration.ofSeconds(2))
                 .untilAsserted(() -> {
-                    empty.removeIf(panel -> prometheus.fills(job, panel));
+                    empty.removeIf(panel -> prometheus.fills(job, panel, seconds / SCRAPE_SECONDS));
                     assertThat(empty)
                             .as("empty with a scrape every %d s", seconds)
                             .isEmpty();

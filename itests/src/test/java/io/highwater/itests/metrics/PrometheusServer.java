@@ -14,13 +14,16 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -37,6 +40,9 @@ public final class PrometheusServer implements AutoCloseable {
             "FlushSlow",
             "DiskSpaceLow",
             "DiskWillFill");
+
+    /** Of a range, of the step of a subquery, or of an offset. */
+    private static final Pattern DURATION = Pattern.compile("(?<=[\\[:]|offset )\\d+[smhd]\\b");
 
     private static final HttpClient CLIENT = HttpClient.newHttpClient();
 
@@ -107,7 +113,7 @@ public final class PrometheusServer implements AutoCloseable {
      * @return the value of each series, by the values of its labels in the order of their names, without {@code instance}
      */
     Map<String, Double> query(String job, String query) {
-        JsonObject data = get("query?query=" + expression(job, query, 30));
+        JsonObject data = get("query?query=" + expression(job, query, 30, 1));
         Map<String, Double> values = new TreeMap<>();
         for (JsonObject series : Dashboards.objects(data, "result")) {
             series.getJsonObject("metric").remove("instance");
@@ -120,26 +126,38 @@ public final class PrometheusServer implements AutoCloseable {
         return values;
     }
 
-    /** Whether a tile or table has a value, or a graph has a line between its last two points. */
-    boolean fills(String job, Panel panel) {
+    /**
+     * Whether a tile or table has a value, or a graph has a line between its last two points.
+     *
+     * @param speed divides the step, and each duration in the queries
+     */
+    boolean fills(String job, Panel panel, int speed) {
         int step = panel.stepSeconds();
+        long stepMs = step * 1_000L / speed;
         int points = panel.is("stat") || panel.is("table") ? 1 : 2;
-        long end = Instant.now().getEpochSecond();
-        String range = "query_range?start=" + (end - (points - 1L) * step) + "&end=" + end + "&step=" + step;
+        Instant end = Instant.now().truncatedTo(ChronoUnit.MILLIS);
+        String range = "query_range?start=" + end.minusMillis((points - 1) * stepMs) + "&end=" + end + "&step=" + stepMs
+                + "ms";
         return panel.queries().stream()
                 .flatMap(query ->
-                        Dashboards.objects(get(range + "&query=" + expression(job, query, step)), "result").stream())
+                        Dashboards.objects(get(range + "&query=" + expression(job, query, step, speed)), "result")
+                                .stream())
                 .map(series -> series.getJsonArray("values"))
                 .anyMatch(values -> values.size() == points && !values.encode().matches(".*(NaN|Inf).*"));
     }
 
-    private static String expression(String job, String query, int stepSeconds) {
+    private static String expression(String job, String query, int stepSeconds, int speed) {
         String expression = query.replace("$job", job)
                 .replace("$__rate_interval", 4 * stepSeconds + "s")
                 .replace("$__range", "30m")
                 .replace("$__interval", stepSeconds + "s")
                 .replaceAll("\"\\$\\w+\"", "\".*\"");
-        return URLEncoder.encode(expression, StandardCharsets.UTF_8);
+        String scaled = DURATION.matcher(expression).replaceAll(found -> millisOf(found.group()) / speed + "ms");
+        return URLEncoder.encode(scaled, StandardCharsets.UTF_8);
+    }
+
+    private static long millisOf(String duration) {
+        return Duration.parse((duration.endsWith("d") ? "P" : "PT") + duration).toMillis();
     }
 
     /** The names of the alerts that fire now. */
@@ -174,7 +192,9 @@ public final class PrometheusServer implements AutoCloseable {
     static String promtool(String... arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of("promtool"));
         command.addAll(List.of(arguments));
-        Process promtool = new ProcessBuilder(command).redirectErrorStream(true).start();
+        ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+        builder.environment().put("GOGC", "400"); // or collecting garbage takes much of its time
+        Process promtool = builder.start();
         String said = new String(promtool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         if (promtool.waitFor() != 0) {
             throw new AssertionError(String.join(" ", command) + ": " + said);
