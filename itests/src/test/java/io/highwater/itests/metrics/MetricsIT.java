@@ -101,10 +101,11 @@ class MetricsIT {
         load.result();
     }
 
-    /** With acks=1, which works with one in-sync replica. */
+    /** With acks=1, which works with one in-sync replica. The linger sets the pace. */
     private Void writeTo(String topic, AtomicBoolean over) throws Exception {
-        try (KafkaProducer<String, String> producer =
-                Clients.producer(cluster.bootstrapServers(), Map.of(ProducerConfig.ACKS_CONFIG, "1"))) {
+        try (KafkaProducer<String, String> producer = Clients.producer(
+                cluster.bootstrapServers(),
+                Map.of(ProducerConfig.ACKS_CONFIG, "1", ProducerConfig.LINGER_MS_CONFIG, "50"))) {
             for (int i = 0; !over.get(); i++) {
                 producer.send(new ProducerRecord<>(topic, i % 2, null, "a record"))
                         .get();
@@ -162,16 +163,19 @@ class MetricsIT {
         commit("readers", Map.of(new TopicPartition(topic, 0), 2L, new TopicPartition(topic, 1), 9L));
 
         eventually().untilAsserted(() -> {
-            assertThat(valuesOf(lagOf("kafka_consumergroup_lag", topic, 0))).containsExactly(3.0);
-            assertThat(valuesOf(lagOf("kafka_consumergroup_lag", topic, 1))).containsExactly(0.0); // ahead of the end
-            assertThat(valuesOf("kafka_consumergroup_lag_sum{consumergroup=\"readers\",topic=\"" + topic + "\"}"))
+            List<Scrape> all = scrapes(1, 2, 3, 4, 5);
+            assertThat(valuesOf(all, lagOf("kafka_consumergroup_lag", topic, 0)))
                     .containsExactly(3.0);
-            assertThat(valuesOf("kafka_consumergroup_members{consumergroup=\"readers\"}"))
+            assertThat(valuesOf(all, lagOf("kafka_consumergroup_lag", topic, 1)))
+                    .containsExactly(0.0); // ahead of the end
+            assertThat(valuesOf(all, "kafka_consumergroup_lag_sum{consumergroup=\"readers\",topic=\"" + topic + "\"}"))
+                    .containsExactly(3.0);
+            assertThat(valuesOf(all, "kafka_consumergroup_members{consumergroup=\"readers\"}"))
                     .containsExactly(0.0);
-            assertThat(valuesOf(lagOf("highwater_consumergroup_lag_seconds", topic, 0)))
+            assertThat(valuesOf(all, lagOf("highwater_consumergroup_lag_seconds", topic, 0)))
                     .singleElement()
                     .matches(this::isAgeOfRecords);
-            assertThat(valuesOf(lagOf("highwater_consumergroup_lag_seconds", topic, 1)))
+            assertThat(valuesOf(all, lagOf("highwater_consumergroup_lag_seconds", topic, 1)))
                     .containsExactly(0.0);
         });
     }
@@ -199,8 +203,9 @@ class MetricsIT {
 
         assertThat(end - committed).isEqualTo(5_000);
         eventually()
-                .untilAsserted(() -> assertThat(valuesOf(lagOf("kafka_consumergroup_lag", topic, 0)))
-                        .containsExactly(5_000.0));
+                .untilAsserted(
+                        () -> assertThat(valuesOf(scrapes(1, 2, 3, 4, 5), lagOf("kafka_consumergroup_lag", topic, 0)))
+                                .containsExactly(5_000.0));
     }
 
     @Test
@@ -280,14 +285,15 @@ class MetricsIT {
         commit("readers", committed);
 
         eventually().untilAsserted(() -> {
+            List<Scrape> all = scrapes(1, 2, 3, 4, 5);
             for (int partition = 0; partition < 3; partition++) {
-                assertThat(valuesOf(lagOf("kafka_consumergroup_lag", topic, partition)))
+                assertThat(valuesOf(all, lagOf("kafka_consumergroup_lag", topic, partition)))
                         .containsExactly(partition == 2 ? 0.0 : 2.0);
-                assertThat(valuesOf(lagOf("highwater_consumergroup_lag_seconds", topic, partition)))
+                assertThat(valuesOf(all, lagOf("highwater_consumergroup_lag_seconds", topic, partition)))
                         .singleElement()
                         .matches(partition == 2 ? seconds -> seconds == 0 : this::isAgeOfRecords);
             }
-            assertThat(valuesOf("kafka_consumergroup_lag_sum{consumergroup=\"readers\",topic=\"" + topic + "\"}"))
+            assertThat(valuesOf(all, "kafka_consumergroup_lag_sum{consumergroup=\"readers\",topic=\"" + topic + "\"}"))
                     .containsExactly(4.0);
         });
     }
@@ -309,8 +315,8 @@ class MetricsIT {
     }
 
     /** The values of a series on all brokers: one of them must have it. */
-    private List<Double> valuesOf(String series) {
-        return scrapes(1, 2, 3, 4, 5).stream()
+    private static List<Double> valuesOf(List<Scrape> all, String series) {
+        return all.stream()
                 .map(scrape -> scrape.series().get(series))
                 .filter(Objects::nonNull)
                 .toList();
@@ -323,12 +329,13 @@ class MetricsIT {
         String second = "{topic=\"" + topic + "\",partition=\"1\"}";
 
         eventually().untilAsserted(() -> {
-            assertThat(valuesOf("kafka_brokers")).containsExactly(5.0);
-            assertThat(valuesOf("kafka_topic_partitions{topic=\"" + topic + "\"}"))
+            List<Scrape> all = scrapes(1, 2, 3, 4, 5);
+            assertThat(valuesOf(all, "kafka_brokers")).containsExactly(5.0);
+            assertThat(valuesOf(all, "kafka_topic_partitions{topic=\"" + topic + "\"}"))
                     .containsExactly(2.0);
-            assertThat(valuesOf("kafka_topic_partition_leader" + second)).containsExactly(2.0);
-            assertThat(valuesOf("kafka_topic_partition_replicas" + second)).containsExactly(3.0);
-            assertThat(valuesOf("kafka_controller_kafkacontroller_activecontrollercount"))
+            assertThat(valuesOf(all, "kafka_topic_partition_leader" + second)).containsExactly(2.0);
+            assertThat(valuesOf(all, "kafka_topic_partition_replicas" + second)).containsExactly(3.0);
+            assertThat(valuesOf(all, "kafka_controller_kafkacontroller_activecontrollercount"))
                     .containsOnly(0.0, 1.0)
                     .containsOnlyOnce(1.0);
         });

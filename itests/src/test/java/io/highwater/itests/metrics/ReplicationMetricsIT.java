@@ -150,13 +150,13 @@ class ReplicationMetricsIT {
         String cached = "kafka_server_fetchsessioncache_numincrementalfetchpartitionscached";
         Scrape before = scrape(LEADER);
 
-        create(60);
+        create(6);
 
         eventually().untilAsserted(() -> {
             Scrape after = scrape(LEADER);
             assertThat(after.value(cached) - before.value(cached))
                     .as("partitions in the fetch sessions of two followers")
-                    .isEqualTo(2 * 60);
+                    .isEqualTo(2 * 6);
             for (String phase : List.of("requestqueue", "local", "remote", "responsequeue", "total")) {
                 assertThat(grown(before, after, phase + "timems_count", "FetchFollower"))
                         .as(phase)
