@@ -29,8 +29,18 @@ final class Coverage {
         BACKUP_RESTORED
     }
 
+    private final Set<Class<?>> steps = new HashSet<>();
     private final Set<Event> current = new HashSet<>();
     private final Map<Event, Integer> histories = new EnumMap<>(Event.class);
+
+    void onStep(Step step) {
+        steps.add(step.getClass());
+    }
+
+    /** The kinds of steps in all histories. */
+    Set<Class<?>> steps() {
+        return steps;
+    }
 
     void onNewHistory() {
         current.clear();

@@ -38,13 +38,20 @@ record History(int brokers, Map<String, String> settings, List<Step> steps) {
             "log.retention.check.interval.ms",
             "50",
             "highwater.scrub.interval.ms",
-            "200",
+            "1000",
             "min.insync.replicas",
             "2");
 
     /** Settings for a single broker. */
     private static final Map<String, String> ALONE = Map.of(
-            "broker.session.timeout.ms", "500", "broker.heartbeat.interval.ms", "100", "min.insync.replicas", "1");
+            "broker.session.timeout.ms",
+            "500",
+            "broker.heartbeat.interval.ms",
+            "100",
+            "highwater.scrub.interval.ms",
+            "200", // it is restarted every second or two
+            "min.insync.replicas",
+            "1");
 
     /** @param step index of the step that failed, or the number of steps if the comparison at the end did */
     record Failure(int step, Throwable cause) {}
@@ -65,6 +72,7 @@ record History(int brokers, Map<String, String> settings, List<Step> steps) {
                     LoggedFailures logged = new LoggedFailures()) {
                 for (Step step : steps) {
                     LOG.info("step {}: {}", index, step);
+                    coverage.onStep(step);
                     logged.watch(step, tested);
                     tested.onTimePassed();
                     index++;

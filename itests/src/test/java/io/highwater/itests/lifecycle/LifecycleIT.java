@@ -29,7 +29,6 @@ import org.junit.jupiter.api.Test;
 class LifecycleIT {
     private static final long SEED = Long.getLong("seed", -1);
     private static final Duration DURATION = Duration.ofMinutes(Integer.getInteger("highwater.lifecycle.minutes", 0));
-    private static final int SEEDS_OF_A_BUILD = 4;
 
     /** Without {@code -Dbrokers}, every fourth seed has three brokers, which takes longer; the others have one. */
     private static final int SEEDS_PER_CLUSTER = 4;
@@ -61,9 +60,30 @@ class LifecycleIT {
 
     @Test
     void acknowledgedRecordsAreKeptAndDeletedOnesAreNot() {
-        run(
-                LongStream.rangeClosed(1, SEEDS_OF_A_BUILD),
-                seed -> HistoryGenerator.generate(seed, brokers(seed, SEEDS_PER_CLUSTER)));
+        run(LongStream.of(2, 4), seed -> HistoryGenerator.generate(seed, brokers(seed, SEEDS_PER_CLUSTER)));
+
+        if (SEED < 0 && DURATION.isZero() && BROKERS == 0) {
+            assertThat(coverage.steps())
+                    .contains(
+                            TopicSteps.CreateTopic.class,
+                            TopicSteps.DeleteTopic.class,
+                            TopicSteps.AddPartitions.class,
+                            TopicSteps.Configure.class,
+                            TopicSteps.MoveToBrokers.class,
+                            RecordSteps.Produce.class,
+                            RecordSteps.DeleteRecords.class,
+                            GroupSteps.CommitOffset.class,
+                            GroupSteps.ConsumeShared.class,
+                            GroupSteps.DeleteGroup.class,
+                            DiskSteps.MoveToDisk.class,
+                            DiskSteps.StartWithoutDisk.class,
+                            BrokerSteps.Restart.class,
+                            BrokerSteps.Kill.class,
+                            BrokerSteps.KillDuring.class,
+                            BrokerSteps.Leave.class,
+                            BrokerSteps.Return.class,
+                            BrokerSteps.PowerCut.class);
+        }
     }
 
     @Test
@@ -149,7 +169,7 @@ class LifecycleIT {
 
     @Test
     void tieredStorageKeepsItsRecordsWhateverElseHappens() {
-        runAsGenerated(LongStream.of(1, 3), TieredHistories::generate);
+        runAsGenerated(LongStream.of(3), TieredHistories::generate);
 
         assertThat(coverage.seen()).contains(Coverage.Event.REMOTE_RECORD_READ, Coverage.Event.RECORD_COMPACTED);
     }

@@ -98,7 +98,7 @@ final class OldHistoryGenerator {
         settings.put("log.flush.offset.checkpoint.interval.ms", oneOf("200", "2000", "60000"));
         settings.put("replica.high.watermark.checkpoint.interval.ms", oneOf("200", "2000", "60000"));
         settings.put("log.segment.delete.delay.ms", oneOf("0", "100"));
-        settings.put("log.cleaner.backoff.ms", "20");
+        settings.put("log.cleaner.backoff.ms", "50");
         settings.put("log.cleaner.threads", oneOf("1", "2"));
         settings.put("log.cleaner.io.buffer.size", oneOf("8192", "65536"));
         settings.put("log.cleaner.dedupe.buffer.size", "2400000");

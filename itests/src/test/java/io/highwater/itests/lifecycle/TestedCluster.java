@@ -83,10 +83,16 @@ final class TestedCluster implements AutoCloseable {
     Map<String, Object> connection() {
         Map<String, Object> all = new HashMap<>(logins.clientSettings());
         all.putAll(Map.of(
-                "bootstrap.servers", cluster.bootstrapServers(),
-                "retry.backoff.ms", 10,
-                "reconnect.backoff.ms", 10,
-                "reconnect.backoff.max.ms", 100));
+                "bootstrap.servers",
+                cluster.bootstrapServers(),
+                "metric.reporters",
+                "",
+                "retry.backoff.ms",
+                10,
+                "reconnect.backoff.ms",
+                10,
+                "reconnect.backoff.max.ms",
+                100));
         return all;
     }
 

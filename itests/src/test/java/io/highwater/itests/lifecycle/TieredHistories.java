@@ -72,6 +72,6 @@ final class TieredHistories {
                 new TopicSteps.DeleteTopic(TOPIC),
                 new TieringSteps.AwaitEmptyStore()));
         return new TieredTopics(Set.of())
-                .in(new History(3, Map.of("log.cleaner.backoff.ms", "20", "replica.fetch.backoff.ms", "100"), steps));
+                .in(new History(3, Map.of("log.cleaner.backoff.ms", "50", "replica.fetch.backoff.ms", "100"), steps));
     }
 }
