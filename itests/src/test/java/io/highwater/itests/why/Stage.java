@@ -25,6 +25,7 @@ import org.awaitility.core.ConditionFactory;
 /** One group with a topic of the same name, its clients, and what {@code highwater why} says about it. */
 final class Stage implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final long MAX_POLL_INTERVAL_MS = 2_000;
 
     final HighwaterTestCluster cluster;
     final String name;
@@ -37,12 +38,13 @@ final class Stage implements AutoCloseable {
         this.name = name;
     }
 
+    /** Asks ever more rarely, because some causes are named only after most of a minute. */
     static ConditionFactory eventually() {
         return Awaitility.await()
                 .dontCatchUncaughtExceptions()
                 .atMost(TIMEOUT)
                 .pollDelay(Duration.ZERO)
-                .pollInterval(Duration.ofMillis(400));
+                .pollInterval((polls, last) -> Duration.ofMillis(Math.min(100L * polls, MAX_POLL_INTERVAL_MS)));
     }
 
     void createTopic() {

@@ -79,6 +79,9 @@ import org.junit.jupiter.api.io.TempDir;
             "group.streams.heartbeat.interval.ms=300"
         })
 class StagedCausesIT {
+    /** With all at once, a busy machine can answer so late that a cause is no longer recent. */
+    private static final int STAGES_AT_ONCE = 16;
+
     private static final String HERE = " on 127\\.0\\.0\\.1";
 
     /** A classic consumer that does not poll never sends its LeaveGroup, if it has to ask for metadata at that moment. */
@@ -98,6 +101,17 @@ class StagedCausesIT {
     @TestFactory
     List<DynamicTest> whyNamesEachCause(HighwaterTestCluster cluster) {
         Map<String, Script> scripts = new LinkedHashMap<>();
+        // Those that wait longest come first.
+        for (String protocol : List.of("classic", "consumer")) {
+            scripts.put("poison-" + protocol, stage -> aMemberRepeatsARecord(stage, protocol));
+            scripts.put("not-polling-" + protocol, stage -> aMemberStopsPolling(stage, protocol));
+        }
+        scripts.put("falling-behind", stage -> aMemberIsSlow(stage, 3));
+        scripts.put("catching-up", stage -> aMemberIsSlow(stage, 0));
+        scripts.put("long-fetches", StagedCausesIT::aMemberWaitsForManyBytes);
+        scripts.put("no-commits", StagedCausesIT::aMemberReadsWithoutCommits);
+        scripts.put("partition-abandoned", StagedCausesIT::aPartitionWithoutMembersIsAbandoned);
+        scripts.put("records-deleted-kcat", StagedCausesIT::recordsAreDeletedWhileNobodyReads);
         scripts.put("open-transaction-kcat", StagedCausesIT::anOpenTransaction);
         scripts.put("unacknowledged-share", StagedCausesIT::aRecordIsNotAcknowledged);
         scripts.put("pending-offsets", StagedCausesIT::offsetsInAnOpenTransaction);
@@ -106,19 +120,13 @@ class StagedCausesIT {
         scripts.put("session-timeout-consumer", StagedCausesIT::heartbeatsAreLost);
         scripts.put("partitions-added-kcat", StagedCausesIT::partitionsAreAddedForKcat);
         scripts.put("flapping-kcat", StagedCausesIT::kcatFlaps);
-        scripts.put("records-deleted-kcat", StagedCausesIT::recordsAreDeletedWhileNobodyReads);
         scripts.put("missing-source-streams", StagedCausesIT::aSourceTopicIsMissing);
         scripts.put("partitions-added-streams", StagedCausesIT::partitionsAreAddedForStreams);
-        scripts.put("falling-behind", stage -> aMemberIsSlow(stage, 3));
-        scripts.put("catching-up", stage -> aMemberIsSlow(stage, 0));
-        scripts.put("long-fetches", StagedCausesIT::aMemberWaitsForManyBytes);
         scripts.put("commit-ahead", StagedCausesIT::aCommitIsAheadOfTheLog);
         scripts.put("no-partitions", StagedCausesIT::aPatternMatchesNothing);
         scripts.put("never-committed", StagedCausesIT::aGroupHasNeverCommitted);
-        scripts.put("no-commits", StagedCausesIT::aMemberReadsWithoutCommits);
         scripts.put("first-offsets-pending", StagedCausesIT::theFirstOffsetsAreInAnOpenTransaction);
         scripts.put("partition-unnoticed", StagedCausesIT::aNewPartitionIsNotNoticed);
-        scripts.put("partition-abandoned", StagedCausesIT::aPartitionWithoutMembersIsAbandoned);
         scripts.put(
                 "other-assignor",
                 stage -> aMemberIsRefused(
@@ -136,8 +144,6 @@ class StagedCausesIT {
             scripts.put(
                     "same-instance-" + protocol,
                     stage -> aMemberIsRefused(stage, protocol, "_INSTANCE_ID", "group.instance.id", "pod", "pod"));
-            scripts.put("poison-" + protocol, stage -> aMemberRepeatsARecord(stage, protocol));
-            scripts.put("not-polling-" + protocol, stage -> aMemberStopsPolling(stage, protocol));
             scripts.put("join-and-leave-" + protocol, stage -> javaJoinsAndLeaves(stage, protocol));
             scripts.put("poll-interval-" + protocol, stage -> aMemberDoesNotPoll(stage, protocol));
             scripts.put("subscription-" + protocol, stage -> aSubscriptionChanges(stage, protocol));
@@ -147,7 +153,7 @@ class StagedCausesIT {
         // The cluster makes its clients at their first use, which is not for several threads.
         Admin unused = Clients.admin(cluster);
         cluster.createTopic("first", 1);
-        ExecutorService threads = Executors.newCachedThreadPool();
+        ExecutorService threads = Executors.newFixedThreadPool(STAGES_AT_ONCE);
         List<DynamicTest> tests = new ArrayList<>();
         scripts.forEach((name, script) -> {
             Future<?> played = threads.submit(() -> play(cluster, name, script));
