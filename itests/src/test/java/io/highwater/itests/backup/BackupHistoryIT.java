@@ -152,6 +152,13 @@ class BackupHistoryIT extends WithBackupStore {
         }
     }
 
+    /** One after the other, when the other two have new disks. */
+    enum ThirdBroker {
+        RUNS_ON,
+        RESTARTS,
+        LOSES_ITS_DISK
+    }
+
     /** Nothing shows whether the records have outlived all disks. */
     @Test
     void aClusterGoesOnWhileItHasOneOfItsDisks() throws Exception {
@@ -160,14 +167,23 @@ class BackupHistoryIT extends WithBackupStore {
             fill(cluster, "orders", 1);
             Stored first = stored(backUp(cluster).getString("id"));
             replaceDisk(cluster, 1);
-            for (int replaced = 2; replaced <= 3; replaced++) {
+            replaceDisk(cluster, 2);
+            for (ThirdBroker third : ThirdBroker.values()) {
                 first.store().putBack();
-                replaceDisk(cluster, replaced);
+                switch (third) {
+                    case RUNS_ON -> {}
+                    case RESTARTS -> {
+                        cluster.broker(3).restart();
+                        awaitInSync(cluster);
+                    }
+                    case LOSES_ITS_DISK -> replaceDisk(cluster, 3);
+                }
+                boolean continues = third != ThirdBroker.LOSES_ITS_DISK;
 
                 JsonObject next = backUp(cluster);
 
-                assertThat(next.getLong("uploadedBytes") == 0).isEqualTo(replaced < 3);
-                assertThat(commands().ids()).contains(next.getString("id")).hasSize(replaced < 3 ? 1 : 2);
+                assertThat(next.getLong("uploadedBytes") == 0).as("%s", third).isEqualTo(continues);
+                assertThat(commands().ids()).contains(next.getString("id")).hasSize(continues ? 1 : 2);
             }
         }
     }
@@ -235,6 +251,10 @@ class BackupHistoryIT extends WithBackupStore {
         cluster.broker(id).stop();
         cluster.broker(id).wipe();
         cluster.broker(id).start();
+        awaitInSync(cluster);
+    }
+
+    private static void awaitInSync(HighwaterTestCluster cluster) {
         cluster.awaitSameMetadata();
         await().until(() ->
                 Clients.described(Clients.admin(cluster), "orders").get(0).isr().size() == 3);
