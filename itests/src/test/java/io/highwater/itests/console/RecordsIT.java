@@ -1,6 +1,6 @@
 package io.highwater.itests.console;
 
-import static io.highwater.itests.rig.ProcessQuorum.eventually;
+import static io.highwater.itests.rig.InJvmQuorum.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 

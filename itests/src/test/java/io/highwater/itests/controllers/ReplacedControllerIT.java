@@ -1,11 +1,12 @@
 package io.highwater.itests.controllers;
 
-import static io.highwater.itests.controllers.InJvmQuorum.eventually;
+import static io.highwater.itests.rig.InJvmQuorum.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.broker.cli.CommandRun;
 import io.highwater.controlplane.format.InitialVoters;
 import io.highwater.itests.rig.Clients;
+import io.highwater.itests.rig.InJvmQuorum;
 import io.highwater.itests.rig.ProcessCluster;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.highwater.itests.controllers;
 
-import static io.highwater.itests.controllers.InJvmQuorum.eventually;
+import static io.highwater.itests.rig.InJvmQuorum.eventually;
 import static io.highwater.itests.rig.ProcessCluster.CLUSTER_ID;
 import static io.highwater.itests.rig.ProcessCluster.CONTROLLER;
 import static java.util.stream.Collectors.joining;

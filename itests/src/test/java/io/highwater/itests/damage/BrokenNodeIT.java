@@ -1,11 +1,11 @@
 package io.highwater.itests.damage;
 
-import static io.highwater.itests.controllers.InJvmQuorum.VOTERS;
-import static io.highwater.itests.controllers.InJvmQuorum.eventually;
+import static io.highwater.itests.rig.InJvmQuorum.VOTERS;
+import static io.highwater.itests.rig.InJvmQuorum.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.highwater.itests.controllers.InJvmQuorum;
 import io.highwater.itests.rig.Clients;
+import io.highwater.itests.rig.InJvmQuorum;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;

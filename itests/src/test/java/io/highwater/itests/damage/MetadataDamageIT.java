@@ -1,12 +1,12 @@
 package io.highwater.itests.damage;
 
-import static io.highwater.itests.controllers.InJvmQuorum.BROKER_ONLY;
-import static io.highwater.itests.controllers.InJvmQuorum.VOTERS;
+import static io.highwater.itests.rig.InJvmQuorum.BROKER_ONLY;
+import static io.highwater.itests.rig.InJvmQuorum.VOTERS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.highwater.itests.controllers.InJvmNode;
-import io.highwater.itests.controllers.InJvmQuorum;
 import io.highwater.itests.rig.Clients;
+import io.highwater.itests.rig.InJvmNode;
+import io.highwater.itests.rig.InJvmQuorum;
 import io.highwater.itests.rig.NodeProcess;
 import java.io.IOException;
 import java.nio.file.Files;

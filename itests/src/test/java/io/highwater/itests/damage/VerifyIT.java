@@ -3,9 +3,9 @@ package io.highwater.itests.damage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.broker.cli.CommandRun;
-import io.highwater.itests.controllers.InJvmNode;
 import io.highwater.itests.rig.Background;
 import io.highwater.itests.rig.Clients;
+import io.highwater.itests.rig.InJvmNode;
 import io.highwater.itests.rig.MixedCluster;
 import io.highwater.itests.rig.Program;
 import java.nio.file.Files;

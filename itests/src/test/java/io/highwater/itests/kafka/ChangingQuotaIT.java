@@ -3,8 +3,8 @@ package io.highwater.itests.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.highwater.itests.controllers.InJvmNode;
 import io.highwater.itests.rig.Clients;
+import io.highwater.itests.rig.InJvmNode;
 import io.highwater.itests.rig.ProcessCluster;
 import io.highwater.itests.rig.Program;
 import java.io.File;

@@ -4,9 +4,9 @@ import static io.highwater.itests.rig.Program.HIGHWATER;
 import static io.highwater.itests.rig.Program.KAFKA;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.highwater.itests.controllers.InJvmNode;
 import io.highwater.itests.rig.BrokerProcess;
 import io.highwater.itests.rig.Clients;
+import io.highwater.itests.rig.InJvmNode;
 import io.highwater.itests.rig.KafkaReference;
 import io.highwater.itests.rig.MixedCluster;
 import io.highwater.itests.rig.NodeProcess;

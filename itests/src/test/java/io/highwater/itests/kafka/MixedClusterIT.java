@@ -6,10 +6,10 @@ import static io.highwater.itests.rig.Program.KAFKA;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.broker.cli.CommandRun;
-import io.highwater.itests.controllers.InJvmNode;
 import io.highwater.itests.groups.Member;
 import io.highwater.itests.rig.Background;
 import io.highwater.itests.rig.Clients;
+import io.highwater.itests.rig.InJvmNode;
 import io.highwater.itests.rig.MixedCluster;
 import io.highwater.itests.rig.NodeProcess;
 import io.highwater.itests.rig.Program;

@@ -4,7 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.highwater.broker.security.TestCertificate;
 import io.highwater.broker.security.TestCertificates;
-import io.highwater.itests.controllers.InJvmNode;
+import io.highwater.itests.rig.InJvmNode;
 import io.highwater.itests.rig.NodeProcess;
 import io.highwater.itests.rig.ProcessCluster;
 import io.highwater.itests.rig.Program;

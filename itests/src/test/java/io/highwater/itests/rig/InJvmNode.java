@@ -1,4 +1,4 @@
-package io.highwater.itests.controllers;
+package io.highwater.itests.rig;
 
 import static org.awaitility.Awaitility.await;
 
@@ -11,8 +11,6 @@ import io.highwater.broker.boot.StartRefusedException;
 import io.highwater.broker.boot.StopRequest;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.controlplane.format.InitialVoters;
-import io.highwater.itests.rig.Background;
-import io.highwater.itests.rig.NodeProcess;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Queue;

@@ -1,10 +1,8 @@
-package io.highwater.itests.controllers;
+package io.highwater.itests.rig;
 
 import static org.awaitility.Awaitility.await;
 
 import io.highwater.controlplane.format.InitialVoters;
-import io.highwater.itests.rig.ProcessCluster;
-import io.highwater.itests.rig.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
