@@ -127,14 +127,14 @@ class SecurityMatrixIT {
     void librdkafka() {
         assumeTrue(Kcat.isInstalled(), "kcat is not installed");
 
-        assertKcat(access -> !access.mechanism().startsWith("SCRAM"));
+        assertKcat(access -> !Kcat.isScram(access));
     }
 
     @Test
     void librdkafkaWithScram() {
         assumeTrue(Kcat.isInstalled() && Kcat.hasRightScram(), "kcat with librdkafka 2.6.1 or later is not installed");
 
-        assertKcat(access -> access.mechanism().startsWith("SCRAM"));
+        assertKcat(Kcat::isScram);
     }
 
     @Test

@@ -33,7 +33,6 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Highwater and Kafka share a tiered topic and its store. Kafka loads the built-in store as its plug-in. */
@@ -93,12 +92,9 @@ class TieredWithKafkaIT {
         }
     }
 
-    /**
-     * Each move drops the old replica, so the new leader serves with the epochs that it took from the store. Runs only
-     * with {@code -Dhighwater.tiered.mixed=true}, because it would add half a minute to the long tests.
-     */
+    /** Each move drops the old replica, so the new leader serves with the epochs that it took from the store. */
     @Test
-    @EnabledIfSystemProperty(named = "highwater.tiered.mixed", matches = "true")
+    @Tag("soak")
     void emptyFollowersRebuildFromALeaderOfTheOtherKind(@TempDir Path directory) throws Exception {
         List<Program> kinds = List.of(Program.HIGHWATER, Program.KAFKA, Program.HIGHWATER);
         try (MixedCluster cluster = new MixedCluster(directory, kinds, settings(directory), "min.insync.replicas=1")) {
