@@ -129,7 +129,7 @@ install_kubernetes() {
 install_for() { # STAGE
     case $1 in
         lint) need shellcheck npm; install_python ;;
-        long | soak | sweeps)
+        long | soak)
             need kcat jq openssl ip kadmin.local
             unpack_prometheus; install_seaweedfs; install_python; install_librdkafka; install_kafkajs
             ;;
@@ -140,6 +140,6 @@ install_for() { # STAGE
         foreign) need kcat jq curl npm; install_java_25 ;;
         java-25) install_java_25 ;;
         all-samples) install_gradle ;;
-        all-packages) install_for release; need debootstrap; unpack_prometheus; install_kubernetes ;;
+        all-packages) install_for release; need debootstrap kadmin.local; unpack_prometheus; install_kubernetes ;;
     esac
 }

@@ -1,4 +1,4 @@
-/** What the tests and the benchmark share: they start nodes, disks and an S3 server only through this package. */
+/** What the tests and the benchmark share: the processes of nodes, disks, an S3 server, and the output of tests. */
 @NullMarked
 package io.highwater.harness;
 

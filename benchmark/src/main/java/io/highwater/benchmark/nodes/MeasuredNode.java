@@ -88,7 +88,12 @@ public final class MeasuredNode {
 
     /** Sends SIGTERM, and waits for the end. */
     public void stop() {
-        release().orElseThrow().stop();
+        ChildProcess stopping = release().orElseThrow();
+        try {
+            stopping.stop();
+        } finally {
+            stopping.kill();
+        }
     }
 
     public void pause() {

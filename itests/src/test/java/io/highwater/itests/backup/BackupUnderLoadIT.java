@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.highwater.itests.backup.RestoredNodes.Quorum;
 import io.highwater.itests.rig.Background;
 import io.highwater.itests.rig.Clients;
+import io.highwater.itests.rig.NodeProcess;
 import io.highwater.itests.rig.ProcessCluster;
+import io.highwater.itests.rig.Program;
 import io.highwater.itests.soak.Conditions;
-import io.highwater.testkit.HighwaterTestCluster;
-import io.highwater.testkit.TestBroker;
 import io.highwater.tiering.store.SeaweedFs;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,9 +18,10 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.utils.Utils;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -62,12 +63,24 @@ class BackupUnderLoadIT {
     static void backUpAndDeleteAllDisks(@TempDir Path directory) throws Exception {
         s3 = SeaweedFs.startIn(directory.resolve("s3"));
         commands = BackupCommands.ofBucket(s3.address("backups"), SeaweedFs.KEY_ID, SeaweedFs.SECRET_KEY);
-        try (HighwaterTestCluster cluster = startOriginal();
-                Tellers tellers = new Tellers(cluster.bootstrapServers());
-                BalanceJob job = new BalanceJob(cluster.bootstrapServers(), directory.resolve("state"))) {
-            backUpWhileLeadersDie(cluster, tellers, job);
-            aborted = tellers.aborted();
+        Path original = directory.resolve("original");
+        try (ProcessCluster cluster = original(original)) {
+            cluster.nodes().forEach(node -> node.addSettings(commands.store()));
+            cluster.nodes().forEach(node -> node.start("--format"));
+            cluster.awaitBrokers(cluster.admin());
+            cluster.admin()
+                    .createTopics(Stream.of(Tellers.TOPIC, BalanceJob.OUTPUT)
+                            .map(name -> new NewTopic(name, Tellers.PARTITIONS, (short) BROKERS))
+                            .toList())
+                    .all()
+                    .get();
+            try (Tellers tellers = new Tellers(cluster.servers());
+                    BalanceJob job = new BalanceJob(cluster.servers(), original.resolve("state"))) {
+                backUpWhileLeadersDie(cluster, tellers, job);
+                aborted = tellers.aborted();
+            }
         }
+        Utils.delete(original.toFile());
     }
 
     @AfterAll
@@ -108,8 +121,8 @@ class BackupUnderLoadIT {
             List<Row> committedLater;
             try (Tellers tellers = new Tellers(restored.servers());
                     BalanceJob job = new BalanceJob(restored.servers(), directory.resolve("state"))) {
-                job.awaitProgress();
                 tellers.awaitCommits();
+                job.awaitProgress();
                 tellers.finish();
                 committedLater = tellers.committed();
                 Awaitility.await().untilAsserted(() -> {
@@ -165,53 +178,58 @@ class BackupUnderLoadIT {
                 .limit(BACKUPS > FEW_BACKUPS ? 4 : 2);
     }
 
-    private static HighwaterTestCluster startOriginal() {
-        HighwaterTestCluster.Builder builder = HighwaterTestCluster.builder()
-                .brokers(BROKERS)
-                .topic(Tellers.TOPIC, Tellers.PARTITIONS)
-                .topic(BalanceJob.OUTPUT, Tellers.PARTITIONS)
-                .config("default.replication.factor", Integer.toString(BROKERS))
-                .config("min.insync.replicas", "2")
-                .config("group.min.session.timeout.ms", "1000")
-                .config("log.cleaner.backoff.ms", "100")
-                .config("log.initial.task.delay.ms", "200")
-                .config("log.retention.check.interval.ms", "200")
-                .config("log.segment.delete.delay.ms", "0");
-        commands.store().forEach(builder::config);
-        return builder.start();
+    private static ProcessCluster original(Path directory) {
+        return ProcessCluster.in(directory)
+                .nodes(BROKERS, Program.HIGHWATER)
+                .javaOptions(SeaweedFs.JVM_OPTION)
+                .settings(
+                        "highwater.cluster.id=" + ProcessCluster.CLUSTER_ID,
+                        "default.replication.factor=" + BROKERS,
+                        "min.insync.replicas=2",
+                        "offsets.topic.num.partitions=" + BROKERS,
+                        "transaction.state.log.num.partitions=" + BROKERS,
+                        "group.min.session.timeout.ms=1000",
+                        "group.initial.rebalance.delay.ms=0",
+                        "log.cleaner.backoff.ms=100",
+                        "log.cleaner.dedupe.buffer.size=4194304",
+                        "log.initial.task.delay.ms=200",
+                        "log.retention.check.interval.ms=200",
+                        "log.segment.delete.delay.ms=0")
+                .build();
     }
 
     /** Of three backups, one meets a kill, one begins just after a kill, and one has all brokers. None waits for a restart. */
-    private static void backUpWhileLeadersDie(HighwaterTestCluster cluster, Tellers tellers, BalanceJob job)
+    private static void backUpWhileLeadersDie(ProcessCluster cluster, Tellers tellers, BalanceJob job)
             throws Exception {
         long seed = Long.getLong("seed", System.currentTimeMillis());
         System.out.println("kills by -Dseed=" + seed);
         Random random = new Random(seed);
-        Admin admin = Clients.admin(cluster);
         for (int number = 0; number < BACKUPS; number++) {
-            cluster.startAll();
+            cluster.nodes().stream().filter(node -> !node.isRunning()).forEach(NodeProcess::start);
             job.awaitProgress();
-            TOPICS.forEach(topic -> Conditions.awaitIsr(admin, topic, BROKERS));
-            admin.electLeaders(ElectionType.PREFERRED, null).partitions().get();
+            TOPICS.forEach(topic -> Conditions.awaitIsr(cluster.admin(), topic, BROKERS));
+            cluster.admin()
+                    .electLeaders(ElectionType.PREFERRED, null)
+                    .partitions()
+                    .get();
             tellers.awaitCommits();
-            TestBroker leader = someLeader(cluster, random);
+            NodeProcess leader = someLeader(cluster, random);
             if (number % 3 == 2) {
                 leader.kill();
             }
             List<Row> committed = tellers.committed();
-            Background<String> backup = new Background<>(() -> BackupCommands.backUp(cluster.bootstrapServers()));
+            Background<String> backup = new Background<>(() -> BackupCommands.backUp(cluster.servers()));
             if (number % 3 == 1) {
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(random.nextInt(MAX_KILL_DELAY_MS)));
                 leader.kill();
             }
             backups.add(new Backup(backup.result(), committed));
-            tellers.slowDown();
         }
     }
 
-    private static TestBroker someLeader(HighwaterTestCluster cluster, Random random) {
-        var partitions = Clients.described(Clients.admin(cluster), TOPICS.get(random.nextInt(TOPICS.size())));
-        return cluster.broker(
+    private static NodeProcess someLeader(ProcessCluster cluster, Random random) {
+        var partitions = Clients.described(cluster.admin(), TOPICS.get(random.nextInt(TOPICS.size())));
+        return cluster.node(
                 partitions.get(random.nextInt(partitions.size())).leader().id());
     }
 
