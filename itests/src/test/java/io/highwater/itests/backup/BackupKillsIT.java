@@ -85,7 +85,7 @@ class BackupKillsIT {
     }
 
     @Test
-    void aCommandThatIsKilledHoldsUpNothingAndSpoilsNoBackup() throws Exception {
+    void aCommandThatIsCutOffHoldsUpNothingAndSpoilsNoBackup() throws Exception {
         try (BackedUpShop site = new BackedUpShop(directory, 1, Map.of())) {
             int step = 1;
             for (; cutOffCommandAfter(step, site); step++) {

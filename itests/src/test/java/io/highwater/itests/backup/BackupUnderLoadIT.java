@@ -121,8 +121,8 @@ class BackupUnderLoadIT {
             List<Row> committedLater;
             try (Tellers tellers = new Tellers(restored.servers());
                     BalanceJob job = new BalanceJob(restored.servers(), directory.resolve("state"))) {
-                tellers.awaitCommits();
                 job.awaitProgress();
+                tellers.awaitCommits();
                 tellers.finish();
                 committedLater = tellers.committed();
                 Awaitility.await().untilAsserted(() -> {
@@ -224,6 +224,7 @@ class BackupUnderLoadIT {
                 leader.kill();
             }
             backups.add(new Backup(backup.result(), committed));
+            tellers.slowDown();
         }
     }
 

@@ -28,6 +28,9 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Tag("long")
 class BrokenNodeIT {
+    /** The default session, because a process can stall while the controller in this JVM runs. */
+    private static final String[] SETTINGS = {"highwater.scrub.interval.ms=-1", "broker.session.timeout.ms=9000"};
+
     private static final String VALUE = "x".repeat(5_000);
     private static final int RECORDS = 100;
 
@@ -39,7 +42,7 @@ class BrokenNodeIT {
 
     @Test
     void theActiveTimeIndexOfALeader() throws Exception {
-        try (InJvmQuorum cluster = new InJvmQuorum(directory, false, "highwater.scrub.interval.ms=-1")) {
+        try (InJvmQuorum cluster = new InJvmQuorum(directory, false, SETTINGS)) {
             cut(cluster, ".timeindex", true, true);
 
             assertThat(cluster.node(1).consoleSinceStart())
@@ -52,7 +55,7 @@ class BrokenNodeIT {
     @ValueSource(strings = {".log", ".index", ".timeindex"})
     @Tag("soak")
     void eachFileOnEachReplica(String suffix) throws Exception {
-        try (InJvmQuorum cluster = new InJvmQuorum(directory, false, "highwater.scrub.interval.ms=-1")) {
+        try (InJvmQuorum cluster = new InJvmQuorum(directory, false, SETTINGS)) {
             for (boolean leads : List.of(true, false)) {
                 cut(cluster, suffix, leads, true);
                 cut(cluster, suffix, leads, false);

@@ -120,7 +120,8 @@ class DataDirectoryIT {
             for (Path data : List.of(broker.data(), killed)) {
                 StoppedLogs.assertUndamaged(data);
                 try (InJvmNode highwater = new InJvmNode(broker.node())) {
-                    highwater.start(Map.of("log.dirs", data.toString()));
+                    // A start after a kill waits for the end of the old session.
+                    highwater.start(Map.of("log.dirs", data.toString(), "broker.session.timeout.ms", "4000"));
                     highwater.awaitServing();
                     List<String> all = new ArrayList<>(written);
                     readAndWriteMore(broker, all);
@@ -132,12 +133,7 @@ class DataDirectoryIT {
 
     private static BrokerProcess broker(Path directory) {
         BrokerProcess broker = new BrokerProcess(directory);
-        // A start after a kill waits for the end of the old session.
-        broker.node()
-                .addSettings(
-                        "broker.heartbeat.interval.ms=500",
-                        "broker.session.timeout.ms=4000",
-                        "log.cleaner.dedupe.buffer.size=4194304");
+        broker.node().addSettings("broker.heartbeat.interval.ms=500", "log.cleaner.dedupe.buffer.size=4194304");
         return broker;
     }
 

@@ -64,6 +64,7 @@ class MixedClusterIT {
                         directory,
                         kinds,
                         "highwater.balance.disk.max.percent=100",
+                        "highwater.election.max.wait.ms=600000",
                         "log.cleaner.dedupe.buffer.size=4194304");
                 InJvmNode returned = new InJvmNode(cluster.node(HIGHWATER_LEADER))) {
             if (!ours) {

@@ -60,7 +60,7 @@ class LifecycleIT {
 
     @Test
     void acknowledgedRecordsAreKeptAndDeletedOnesAreNot() {
-        run(LongStream.of(2, 4), seed -> HistoryGenerator.generate(seed, brokers(seed, SEEDS_PER_CLUSTER)));
+        run(LongStream.rangeClosed(1, 4), seed -> HistoryGenerator.generate(seed, brokers(seed, SEEDS_PER_CLUSTER)));
 
         if (SEED < 0 && DURATION.isZero() && BROKERS == 0) {
             assertThat(coverage.steps())
@@ -169,7 +169,7 @@ class LifecycleIT {
 
     @Test
     void tieredStorageKeepsItsRecordsWhateverElseHappens() {
-        runAsGenerated(LongStream.of(3), TieredHistories::generate);
+        runAsGenerated(LongStream.of(1, 3), TieredHistories::generate);
 
         assertThat(coverage.seen()).contains(Coverage.Event.REMOTE_RECORD_READ, Coverage.Event.RECORD_COMPACTED);
     }

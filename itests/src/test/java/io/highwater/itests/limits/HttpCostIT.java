@@ -43,17 +43,11 @@ class HttpCostIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final long MIB = 1 << 20;
 
-    /** Far more than may work or wait on one route. */
-    private static final int CROWD = 30;
+    /** Far more than may work on one route. */
+    private static final int CROWD = 150;
 
-    /** For answers above {@link #LARGE_BYTES}. */
-    private static final int LARGE_CROWD = 150;
-
-    /** A large crowd of smaller answers would hold only a third of {@link #MOST_HELD_BYTES}. */
-    private static final long LARGE_BYTES = MIB / 4;
-
-    /** For an answer whose size is not announced: what an unread scrape holds. */
-    private static final long STREAM_BYTES = 2 * MIB;
+    /** Also far more. Each answer of {@code why} is small, but looks at all offsets, which takes up to a second. */
+    private static final int CROWD_OF_WHY = 30;
 
     /** A crowd asks for no more than this. It is more than {@link #MOST_HELD_BYTES}. */
     private static final long UNREAD_BYTES = 150 * MIB;
@@ -112,7 +106,6 @@ class HttpCostIT {
         List<HttpAsk> all = HttpAsk.allFor(route, TOPIC);
         List<HttpAsk> served = new ArrayList<>();
         long largestBytes = 1;
-
         for (HttpAsk ask : all) {
             Head head = askAlone(ask, user);
             if (user.equals(NOBODY) && !route.matches("GET /(healthz|readyz[?]verbose=|readyz/in-sync)")) {
@@ -122,11 +115,11 @@ class HttpCostIT {
             }
             if (head.status() == 200 && !ask.isLong()) {
                 served.add(ask);
-                largestBytes = Math.max(largestBytes, head.bytes() == 0 ? STREAM_BYTES : head.bytes());
+                largestBytes = Math.max(largestBytes, head.bytes());
             }
         }
         List<HttpAsk> asks = served.isEmpty() ? all.subList(0, 1) : served;
-        int size = served.isEmpty() ? CROWD / 2 : largestBytes > LARGE_BYTES ? LARGE_CROWD : CROWD;
+        int size = served.isEmpty() ? CROWD / 10 : route.startsWith("GET /api/why") ? CROWD_OF_WHY : CROWD;
         leaveUnread(asks, user, (int) Math.min(size, UNREAD_BYTES / largestBytes));
         try (HttpCrowd hangsUp = new HttpCrowd(http)) {
             send(hangsUp, asks, user, size);
@@ -193,9 +186,9 @@ class HttpCostIT {
     private void flood() throws Exception {
         byte[] requests =
                 "GET /healthz HTTP/1.1\r\nHost: a\r\n\r\n".repeat(3_000).getBytes(ISO_8859_1);
-        for (int round = 0; round < 2; round++) {
+        for (int round = 0; round < 3; round++) {
             try (HttpCrowd crowd = new HttpCrowd(http, Loopback.assume("127.0.0.3"))) {
-                for (int i = 0; i < LARGE_CROWD; i++) {
+                for (int i = 0; i < CROWD; i++) {
                     crowd.send(requests);
                 }
                 assertBystanderIsServed();

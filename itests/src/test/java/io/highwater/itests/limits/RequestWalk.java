@@ -13,8 +13,10 @@ import org.apache.kafka.common.protocol.ApiMessage;
 
 /** Sends one {@link Shape} after the other to a node, as large and as often as hurts most, and checks the node. */
 final class RequestWalk {
-    /** A request counts as waiting if the node is idle for so long. That only decides how many more are sent. */
-    private static final int IDLE_MS = 500;
+    private static final int SAMPLE_MS = 500;
+
+    /** A request counts as waiting if the node is idle in so many samples in a row. That decides how many are sent. */
+    private static final int IDLE_SAMPLES = 3;
 
     /** Then the bystander asks, although a request of a crowd has no response yet. */
     private static final int CROWD_MS = 1_500;
@@ -131,10 +133,12 @@ final class RequestWalk {
 
     /** Silent only if the request waits. One that a slow node has not yet refused must not be sent by a crowd. */
     private int awaitSize(Shape shape, RawConnection connection) throws IOException {
-        for (int waitedMs = 0; waitedMs < MAX_WORK_MS; waitedMs += IDLE_MS) {
+        int idle = 0;
+        for (int waitedMs = 0; waitedMs < MAX_WORK_MS; waitedMs += SAMPLE_MS) {
             CpuWatch cpu = node.watchCpu();
-            int sizeBytes = connection.awaitSize(IDLE_MS);
-            if (sizeBytes != RawConnection.SILENT || (shape.mayWait() && cpu.hasBeenIdle())) {
+            int sizeBytes = connection.awaitSize(SAMPLE_MS);
+            idle = shape.mayWait() && cpu.hasBeenIdle() ? idle + 1 : 0;
+            if (sizeBytes != RawConnection.SILENT || idle == IDLE_SAMPLES) {
                 return sizeBytes;
             }
         }

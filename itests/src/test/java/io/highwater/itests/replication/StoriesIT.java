@@ -52,11 +52,7 @@ import org.junit.jupiter.api.TestInfo;
  */
 @HighwaterCluster(
         brokers = 3,
-        config = {
-            "auto.leader.rebalance.enable=false",
-            "replica.lag.time.max.ms=3600000",
-            "broker.session.timeout.ms=4000"
-        })
+        config = {"auto.leader.rebalance.enable=false", "replica.lag.time.max.ms=3600000"})
 class StoriesIT {
     private static final String ONE_BATCH_MS = "50";
 

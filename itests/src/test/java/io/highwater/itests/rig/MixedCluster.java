@@ -24,7 +24,7 @@ import org.apache.kafka.common.TopicPartitionInfo;
 import org.awaitility.core.ConditionFactory;
 
 /**
- * A cluster of Highwater and Kafka brokers, each in its own process. Ids begin at 1; broker 1 is also the controller.
+ * A cluster of Highwater and Kafka brokers, which it starts as processes. Ids begin at 1; broker 1 is also the controller.
  */
 public final class MixedCluster extends ProcessCluster {
     private static final Duration TIMEOUT = Duration.ofMinutes(5);

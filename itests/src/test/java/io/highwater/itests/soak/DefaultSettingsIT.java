@@ -34,7 +34,9 @@ class DefaultSettingsIT {
                 .run(id -> cluster.node(id).stop(), id -> cluster.node(id).start());
 
         assertThat(MetadataLog.records(cluster.node(1), BrokerRegistrationChangeRecord.class))
-                .anyMatch(change -> change.inControlledShutdown() == 1);
+                .filteredOn(change -> change.inControlledShutdown() == 1)
+                .extracting(BrokerRegistrationChangeRecord::brokerId)
+                .contains(1, 2, 3);
     }
 
     @Test

@@ -46,6 +46,17 @@ class FirstAcksIT {
     }
 
     @Test
+    @Tag("long")
+    void theDeathOfAVoterThatIsNotTheActiveControllerNeedsNoTimeoutEither(@TempDir Path directory) throws Exception {
+        try (SoakCluster cluster = SoakCluster.direct(directory, NO_TIMEOUTS);
+                LoadedPartition partition = new LoadedPartition(cluster, LoadedPartition.SELDOM)) {
+            int voter = partition.otherVoter(0);
+
+            partition.kill(voter, voter);
+        }
+    }
+
+    @Test
     @Tag("measure")
     void theFirstAcknowledgementComesSoonAfterTheDeathOfALeader(@TempDir Path directory) throws Exception {
         try (SoakCluster cluster = SoakCluster.direct(directory);

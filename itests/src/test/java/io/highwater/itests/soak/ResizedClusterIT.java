@@ -52,7 +52,7 @@ class ResizedClusterIT {
             highwater.balance.max.moves=2
             highwater.balance.bytes.per.second=2000000
             highwater.balance.disk.max.percent=100
-            highwater.balance.dead.after.ms=3000
+            highwater.balance.dead.after.ms=10000
             leader.imbalance.check.interval.seconds=1
             group.initial.rebalance.delay.ms=0
             """;
@@ -106,9 +106,13 @@ class ResizedClusterIT {
             cluster.startBrokerInPlaceOf(cluster.node(3));
             admin.incrementalAlterConfigs(Map.of(
                             new ConfigResource(ConfigResource.Type.BROKER, ""),
-                            List.of(new AlterConfigOp(
-                                    new ConfigEntry("highwater.balance.auto.enable", "true"),
-                                    AlterConfigOp.OpType.SET))))
+                            List.of(
+                                    new AlterConfigOp(
+                                            new ConfigEntry("highwater.balance.auto.enable", "true"),
+                                            AlterConfigOp.OpType.SET),
+                                    new AlterConfigOp(
+                                            new ConfigEntry("highwater.balance.dead.after.ms", "3000"),
+                                            AlterConfigOp.OpType.SET))))
                     .all()
                     .get();
             await().atMost(Conditions.TIMEOUT)

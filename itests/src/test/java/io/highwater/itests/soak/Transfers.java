@@ -23,7 +23,7 @@ final class Transfers implements AutoCloseable {
     private final List<Thread> threads = new ArrayList<>();
     private final Audit audit;
 
-    /** @param openFor how long each transaction stays open */
+    /** @param openFor how long a transaction stays open; one teller does not wait, so that faults meet commits */
     Transfers(Admin admin, String servers, Duration openFor) throws Exception {
         admin.createTopics(List.of(new NewTopic(TOPIC, PARTITIONS, (short) SoakCluster.SIZE)
                         .configs(Map.of("min.insync.replicas", "2"))))
@@ -31,7 +31,8 @@ final class Transfers implements AutoCloseable {
                 .get();
         audit = new Audit(admin, servers, TOPIC, PARTITIONS);
         for (int number = 0; number < TELLERS; number++) {
-            Teller teller = new Teller(servers, TOPIC, PARTITIONS, ACCOUNTS, number, pause).pacedBy(openFor);
+            Teller teller = new Teller(servers, TOPIC, PARTITIONS, ACCOUNTS, number, pause)
+                    .pacedBy(number == 0 ? Duration.ZERO : openFor);
             tellers.add(teller);
             threads.add(new Thread(teller, "teller-" + number));
         }

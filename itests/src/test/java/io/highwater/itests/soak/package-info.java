@@ -1,5 +1,5 @@
 /**
- * Three brokers in their own processes under load and faults, with a check of all records that were acknowledged and
+ * Three brokers, mostly in their own processes, under load and faults, with a check of all records that were acknowledged and
  * read.
  */
 @NullMarked

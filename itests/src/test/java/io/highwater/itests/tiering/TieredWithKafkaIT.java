@@ -112,9 +112,12 @@ class TieredWithKafkaIT {
         }
     }
 
-    /** In this JVM. */
+    /** In this JVM, and with the default wait for the store. */
     private static Broker startHighwater(BrokerProcess broker) throws IOException {
-        return Broker.start(BrokerConfig.load(broker.node().settingsFile(), Map.of()), "a test", new StopRequest());
+        return Broker.start(
+                BrokerConfig.load(broker.node().settingsFile(), Map.of("remote.fetch.max.wait.ms", "500")),
+                "a test",
+                new StopRequest());
     }
 
     /** So that Kafka copies a segment with two leader epochs. */
