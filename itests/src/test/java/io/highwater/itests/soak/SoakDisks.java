@@ -1,6 +1,5 @@
 package io.highwater.itests.soak;
 
-
 import io.highwater.harness.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
