@@ -49,15 +49,20 @@
   <!-- Not part of every build, because they need Chromium, download much or take long. -->
   <profiles>
     <profile>
-      <!-- The format, Error Prone and NullAway, which take several times as long as the compiler: `test-compile -Plint`. -->
+      <!-- For .ci/lint-java: `test-compile` checks the format and writes each module's class path, but compiles nothing. -->
       <id>lint</id>
       <modules>
         <module>testkit/published</module>
         <module>testkit/spring</module>
       </modules>
+      <properties>
+        <maven.main.skip>true</maven.main.skip>
+        <maven.test.skip>true</maven.test.skip>
+        <maven.resources.skip>true</maven.resources.skip>
+      </properties>
       <build>
-        <!-- Apart from other builds, whose classes would count as up to date. -->
-        <directory>${project.basedir}/target/linted</directory>
+        <!-- Apart from other builds, which may run at the same time. -->
+        <directory>${project.basedir}/target/lint</directory>
         <plugins>
           <plugin>
             <groupId>com.diffplug.spotless</groupId>
@@ -71,26 +76,17 @@
             </executions>
           </plugin>
           <plugin>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <configuration>
-              <compilerArgs combine.children="append">
-                <arg>-XDcompilePolicy=simple</arg>
-                <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepExcludedPaths:.*/generated-sources/.*</arg>
-              </compilerArgs>
-              <annotationProcessorPaths>
-                <path>
-                  <groupId>com.google.errorprone</groupId>
-                  <artifactId>error_prone_core</artifactId>
-                  <version>${error-prone.version}</version>
-                </path>
-                <path>
-                  <groupId>com.uber.nullaway</groupId>
-                  <artifactId>nullaway</artifactId>
-                  <version>${nullaway.version}</version>
-                </path>
-              </annotationProcessorPaths>
-            </configuration>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>class-path</id>
+                <phase>test-compile</phase>
+                <goals><goal>build-classpath</goal></goals>
+                <configuration>
+                  <outputFile>${project.build.directory}/class-path</outputFile>
+                </configuration>
+              </execution>
+            </executions>
           </plugin>
         </plugins>
       </build>
@@ -157,7 +153,7 @@
       <!-- For bin/highwater and the packages: no linters and no tests. A plugin without a phase is not even downloaded. -->
       <id>quick</id>
       <build>
-        <!-- Apart from other builds, which would take these classes as linted. -->
+        <!-- Apart from other builds, which may run at the same time. -->
         <directory>${project.basedir}/target/unlinted</directory>
         <plugins>
           <plugin>
@@ -320,8 +316,6 @@
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
     <archunit.version>1.5.0</archunit.version>
-    <error-prone.version>2.42.0</error-prone.version>
-    <nullaway.version>0.13.7</nullaway.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
 
     <!-- Tests that take more than about five seconds, or need more than a JDK; limits of speed; and tests of the simulations. -->
