@@ -7,23 +7,29 @@ announce() {
     printf '\n== %d:%02d %s\n' $((SECONDS / 60)) $((SECONDS % 60)) "$*"
 }
 
+begin() { # COMMAND...
+    local name=${*//%/%%}
+    TIMEFORMAT="%0R %0U %0S ${name:0:80}"
+    announce "$*"
+}
+
 # In this shell, whose variables the command can therefore change.
 timed() { # COMMAND...
-    local name=${*//%/%%}
-    local TIMEFORMAT="%0R %0U %0S ${name:0:80}"
-    announce "$*"
+    begin "$@"
     { time "$@" 2>&3 3>&-; } 3>&2 2>> "$scratch/seconds"
 }
 
-# In a shell of its own, so that its CPU time includes no other step.
+# The outer shell counts the CPU time of no other step. The inner one ends at a failure, which is then timed too.
 step() ( # COMMAND...
-    timed "$@"
+    begin "$@"
+    set +e
+    { time { (set -e; "$@") 2>&3 3>&-; }; } 3>&2 2>> "$scratch/seconds"
 )
 
 # Runs a function beside the next steps.
 start() { # FUNCTION ARGUMENT...
     set -m # a process group of its own, so that clean_up can end all of it
-    { timed "$@"; announce "$1 has passed."; } > "$scratch/$1.log" 2>&1 < /dev/null &
+    { step "$@"; announce "$1 has passed."; } > "$scratch/$1.log" 2>&1 < /dev/null &
     echo $! > "$scratch/$1.pid"
     set +m
 }

@@ -26,11 +26,16 @@ public final class Disk implements AutoCloseable {
 
     private Disk(Path path, String mount) throws IOException {
         this.path = Files.createDirectories(path);
-        Shell.run(mount, path);
         guard = new ProcessBuilder("sh", "-c", GUARD, path.toString())
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
+        try {
+            Shell.run(mount, path);
+        } catch (IllegalStateException e) {
+            endGuard(); // a command after the mount may have failed
+            throw e;
+        }
     }
 
     /** A tmpfs. */
@@ -94,13 +99,17 @@ public final class Disk implements AutoCloseable {
     /** May be called again. */
     @Override
     public void close() {
+        if (endGuard() != 0) {
+            throw new IllegalStateException("cannot unmount " + path);
+        }
+    }
+
+    private int endGuard() {
         try {
             guard.getOutputStream().close();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        if (Shell.awaitExitCode(guard) != 0) {
-            throw new IllegalStateException("cannot unmount " + path);
-        }
+        return Shell.awaitExitCode(guard);
     }
 }

@@ -1,24 +1,19 @@
 package io.highwater.itests.released;
 
-import io.highwater.broker.boot.Broker;
-import io.highwater.broker.boot.StopRequest;
-import io.highwater.broker.config.BrokerConfig;
+import io.highwater.itests.rig.InJvmNode;
 import io.highwater.itests.rig.NodeProcess;
 import io.highwater.itests.rig.ProcessCluster;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
-import org.jspecify.annotations.Nullable;
 
 /** Nodes of a {@link Build}. Their files are small, contain no absolute path, and do not expire. */
 final class BuildCluster extends ProcessCluster {
     private final Build build;
 
-    /** Node 1, while it runs in this JVM. */
-    private @Nullable Broker first;
+    private final InJvmNode firstInJvm = new InJvmNode(node(1));
 
     /** Starts nothing. */
     BuildCluster(Build build, Path directory) {
@@ -57,15 +52,14 @@ final class BuildCluster extends ProcessCluster {
     }
 
     /** Node 1, the only controller: in this JVM, unless it is of a release. Returns when it serves. */
-    NodeProcess startFirst(Map<String, String> moreSettings) throws IOException {
+    NodeProcess startFirst(Map<String, String> moreSettings) {
         if (!build.isCurrent()) {
             return startFirstAsProcess(moreSettings);
         }
         NodeProcess node = node(1);
         node.addSettings(moreSettings);
-        BrokerConfig config = BrokerConfig.load(
-                node.settingsFile(), Map.of("log.dirs", node.data().toString()));
-        first = Broker.start(config, "a test", new StopRequest());
+        firstInJvm.start(Map.of("log.dirs", node.data().toString()));
+        firstInJvm.awaitServing();
         return node;
     }
 
@@ -74,22 +68,17 @@ final class BuildCluster extends ProcessCluster {
     }
 
     void stopFirst() {
-        if (first == null) {
-            node(1).stop();
+        if (firstInJvm.isRunning()) {
+            firstInJvm.stop();
         } else {
-            first.stop();
-            first = null;
+            node(1).stop();
         }
     }
 
     /** Does nothing if it does not run. */
     void killFirst() {
-        if (first == null) {
-            node(1).close();
-        } else {
-            first.kill();
-            first = null;
-        }
+        firstInJvm.close();
+        node(1).close();
     }
 
     /** Returns when it serves. */

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs Highwater in the test's JVM, on the settings, ports and data of a {@link NodeProcess}. That takes a tenth of the
- * CPU time of a new JVM. The two can take turns.
+ * Runs Highwater in the test's JVM, on the settings, ports and data of a {@link NodeProcess}. That saves the start
+ * and the warm-up of a new JVM. The two can take turns.
  */
 public final class InJvmNode implements AutoCloseable {
     /** A node's threads inherit this from the one that starts it. */

@@ -4,16 +4,13 @@ import static io.highwater.itests.rig.Program.KAFKA;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.highwater.broker.boot.Broker;
-import io.highwater.broker.boot.StopRequest;
-import io.highwater.broker.config.BrokerConfig;
 import io.highwater.itests.rig.BrokerProcess;
 import io.highwater.itests.rig.Clients;
+import io.highwater.itests.rig.InJvmNode;
 import io.highwater.itests.rig.MixedCluster;
 import io.highwater.itests.rig.Program;
 import io.highwater.itests.rig.StoppedLogs;
 import io.highwater.tiering.store.BuiltInStorage;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -59,14 +56,12 @@ class TieredWithKafkaIT {
 
     @Test
     void aTieredTopicGoesFromKafkaToHighwaterAndBack(@TempDir Path directory) throws Exception {
-        try (BrokerProcess broker = new BrokerProcess(directory)) {
+        try (BrokerProcess broker = new BrokerProcess(directory);
+                InJvmNode highwater = new InJvmNode(broker.node())) {
             broker.node().addSettings(settings(directory));
-            Broker highwater = startHighwater(broker);
-            try {
-                beginTheFirstSegment(broker);
-            } finally {
-                highwater.stop();
-            }
+            start(highwater);
+            beginTheFirstSegment(broker);
+            highwater.stop();
 
             broker.start(KAFKA);
             switchTieringOn(broker.admin());
@@ -74,12 +69,9 @@ class TieredWithKafkaIT {
             awaitOnlyOneLocalSegment(broker.address());
             broker.node().stop();
 
-            highwater = startHighwater(broker);
-            try {
-                readContinueAndRead(broker.address());
-            } finally {
-                highwater.stop();
-            }
+            start(highwater);
+            readContinueAndRead(broker.address());
+            highwater.stop();
             StoppedLogs.assertUndamaged(broker.data());
 
             broker.start(KAFKA);
@@ -112,12 +104,10 @@ class TieredWithKafkaIT {
         }
     }
 
-    /** In this JVM, and with the default wait for the store. */
-    private static Broker startHighwater(BrokerProcess broker) throws IOException {
-        return Broker.start(
-                BrokerConfig.load(broker.node().settingsFile(), Map.of("remote.fetch.max.wait.ms", "500")),
-                "a test",
-                new StopRequest());
+    /** With the default wait for the store. */
+    private static void start(InJvmNode highwater) {
+        highwater.start(Map.of("remote.fetch.max.wait.ms", "500"));
+        highwater.awaitServing();
     }
 
     /** So that Kafka copies a segment with two leader epochs. */

@@ -10,16 +10,20 @@ import io.highwater.storage.log.ValidatedRecords;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.MemoryRecordsBuilder;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
@@ -125,6 +129,18 @@ class HostileBatchTest {
         assertThat(sent.sizeInBytes()).isLessThan(1 << 20);
 
         ValidatedRecords answer = validate(sent, DEFAULTS);
+
+        assertThat(answer.error()).isEqualTo(Errors.MESSAGE_TOO_LARGE);
+        assertThat(answer.message()).contains("inflates");
+    }
+
+    @Test
+    void aBombInOneFrameIsRefusedToo() {
+        MemoryRecordsBuilder builder = MemoryRecords.builder(
+                ByteBuffer.allocate(1 << 20), Compression.zstd().build(), TimestampType.CREATE_TIME, 0);
+        Collections.nCopies(10, new SimpleRecord(NOW, null, new byte[40 << 20])).forEach(builder::append);
+
+        ValidatedRecords answer = validate(builder.build(), DEFAULTS);
 
         assertThat(answer.error()).isEqualTo(Errors.MESSAGE_TOO_LARGE);
         assertThat(answer.message()).contains("inflates");
