@@ -54,6 +54,7 @@
       <modules>
         <module>testkit/published</module>
         <module>testkit/spring</module>
+        <module>packaging/tests/java</module>
       </modules>
       <properties>
         <maven.main.skip>true</maven.main.skip>

@@ -114,6 +114,21 @@ install_registry_and_helm() {
     has helm || from_conda_forge helm kubernetes-helm
 }
 
+# An installation would also start the engine as a service.
+unpack_docker() {
+    local package
+    need iptables
+    if ! has dockerd; then
+        update_packages docker.io
+        mkdir "$scratch/docker"
+        (cd "$scratch/docker" && apt-get -qq download docker.io containerd runc)
+        for package in "$scratch"/docker/*.deb; do
+            dpkg-deb -x "$package" "$scratch/docker"
+        done
+        PATH=$scratch/docker/usr/bin:$scratch/docker/usr/sbin:$PATH
+    fi
+}
+
 # Gradle runs on the JDK of the PATH, not on the one that its package brings.
 install_gradle() {
     local PATH=$PATH
@@ -135,7 +150,7 @@ install_for() { # STAGE
             ;;
         browser) need chromium ;;
         samples) need kcat curl npm; install_python ;;
-        release) need kcat jq openssl ip npm skopeo gpg curl zip unzip; install_registry_and_helm ;;
+        release) need kcat jq openssl ip npm skopeo gpg curl zip unzip; install_registry_and_helm; unpack_docker ;;
         upgrade | takeover | measure) need kcat openssl ;;
         foreign) need kcat jq curl npm; install_java_25 ;;
         java-25) install_java_25 ;;

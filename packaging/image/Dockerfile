@@ -14,4 +14,5 @@ USER appuser
 EXPOSE 9092 9404
 VOLUME /etc/kafka/secrets /mnt/shared/config /var/lib/kafka/data
 HEALTHCHECK --interval=5s --timeout=5s --start-period=30s CMD ["/etc/kafka/docker/healthy"]
+ENTRYPOINT ["/usr/bin/tini", "-s", "--"]
 CMD ["/etc/kafka/docker/run"]

@@ -1,11 +1,10 @@
-// node node-module.mjs TAG MODE FOLDER: lets Testcontainers for Node prepare a container, without a container engine.
-// Writes the module's variables, command, files and start script to FOLDER. MODE is default, kraft or sasl.
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname } from 'node:path';
+// node node-module.mjs TAG MODE: starts a container with Testcontainers for Node, prints its id and its address for
+// clients, and leaves it running. MODE is default, kraft or sasl.
+import { readFileSync } from 'node:fs';
 import { KafkaContainer } from '@testcontainers/kafka';
 
-const [tag, mode, folder] = process.argv.slice(2);
-const kafka = new KafkaContainer(`highwater/highwater:${tag}`);
+const [tag, mode] = process.argv.slice(2);
+const kafka = new KafkaContainer(`highwater/highwater:${tag}`).withStartupTimeout(240_000);
 if (mode === 'kraft') {
     kafka.withKraft();
 } else if (mode === 'sasl') {
@@ -16,24 +15,5 @@ if (mode === 'kraft') {
     });
 }
 
-function save({ target, content }) {
-    mkdirSync(dirname(folder + target), { recursive: true });
-    writeFileSync(folder + target, content, { mode: 0o777 });
-}
-
-await kafka.beforeContainerCreated();
-kafka.contentsToCopy.forEach(save);
-save({ target: '/variables', content: Object.entries(kafka.environment).map((pair) => `${pair.join('=')}\n`).join('') });
-save({ target: '/command', content: [...kafka.createOpts.Entrypoint, ...kafka.createOpts.Cmd].join('\n') });
-await kafka.containerStarted(
-    {
-        getHost: () => 'localhost',
-        getMappedPort: (port) => port,
-        // After the start script, the module would look for a container engine.
-        copyContentToContainer(files) {
-            files.forEach(save);
-            process.exit(0);
-        },
-    },
-    { hostname: 'localhost' },
-);
+const started = await kafka.start();
+process.stdout.write(`${started.getId()} ${started.getHost()}:${started.getMappedPort(9093)}\n`, () => process.exit(0));

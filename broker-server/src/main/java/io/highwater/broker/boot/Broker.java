@@ -227,6 +227,7 @@ public final class Broker {
         NodeSettings settings = Node.settings(config);
         try {
             if (!NodeFormat.isFormatted(settings)) {
+                DirectoryRights.require(settings.allDirectories());
                 var unused = NodeFormat.formatForStart(
                         settings, config.getString(CLUSTER_ID), voters, otherControllers(config));
             }

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.utils.Utils;
@@ -28,7 +29,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds what would stop a start, with the start's own code. Leaves the node's directories as they are. */
 public final class StartChecks {
-    private static final String OWNER_HINT = ": if another user has created it, give it to this one with chown -R";
     private static final String CLUSTER_ID = "highwater.cluster.id";
 
     /** Enough to format a directory, and then to start with it. */
@@ -57,7 +57,7 @@ public final class StartChecks {
 
     static Report report(BrokerConfig config, boolean formats, @Nullable InitialVoters voters, List<Path> temporary) {
         Codecs.loadAll(
-                config.logDirs().stream().map(StartChecks::nearestExisting).toList());
+                config.logDirs().stream().map(DirectoryRights::nearestExisting).toList());
         List<String> notLoaded = new ArrayList<>(Codecs.failures());
         String unchecked = null;
         List<String> findings = new ArrayList<>();
@@ -126,7 +126,7 @@ public final class StartChecks {
         }
         if (findings.isEmpty()) { // the probe writes, so the directories must be this node's
             for (Path directory : settings.allDirectories()) {
-                FileSystemProbe probe = FileSystemProbe.of(nearestExisting(directory));
+                FileSystemProbe probe = FileSystemProbe.of(DirectoryRights.nearestExisting(directory));
                 probe.refusal(directory).ifPresent(findings::add);
                 probe.limit(directory).ifPresent(limits::add);
             }
@@ -150,11 +150,6 @@ public final class StartChecks {
         throw new IOException(String.join(", and ", reasons));
     }
 
-    private static Path nearestExisting(Path directory) {
-        Path parent = directory.getParent();
-        return parent == null || Files.exists(directory) ? directory : nearestExisting(parent);
-    }
-
     /** Creates all parts, with their certificates, logins and plugins, over {@code scratch}, and deletes that. */
     private static List<String> dryRun(BrokerConfig config, Path scratch) throws IOException {
         try {
@@ -171,17 +166,9 @@ public final class StartChecks {
     }
 
     private static void checkDirectory(Path directory, List<String> findings) {
-        if (!Files.exists(directory)) {
-            Path parent = nearestExisting(directory);
-            if (!Files.isDirectory(parent) || !Files.isWritable(parent)) {
-                findings.add("the log directory " + directory + " does not exist and cannot be created");
-            }
-        } else if (!Files.isDirectory(directory)) {
-            findings.add("the log directory " + directory + " is not a directory");
-        } else if (!Files.isWritable(directory)) {
-            findings.add("the log directory " + directory + " is not writable" + OWNER_HINT);
-        } else if (Files.exists(directory.resolve(".lock")) && !Files.isWritable(directory.resolve(".lock"))) {
-            findings.add("the file .lock in the log directory " + directory + " is not writable" + OWNER_HINT);
+        Optional<String> unwritable = DirectoryRights.finding(directory);
+        if (unwritable.isPresent()) {
+            findings.add(unwritable.get());
         } else if (isInUse(directory)) {
             findings.add("the log directory " + directory + " is locked: it is in use by another broker");
         }

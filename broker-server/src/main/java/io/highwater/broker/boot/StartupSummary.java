@@ -38,6 +38,11 @@ record StartupSummary(BrokerConfig config, String origin, NodeIdentity identity,
         SecurityWarnings.of(config, Instant.now()).forEach(LOG::warn);
         LOG.info(String.join("\n", lines(tookMs)));
         LOG.info("Kafka Server started: scripts and test containers wait for these words");
+        if (config.fromFile().containsKey("zookeeper.connect")) {
+            LOG.info(
+                    "[KafkaServer id={}] started (kafka.server.KafkaServer): with ZooKeeper, they wait for these",
+                    identity.nodeId());
+        }
     }
 
     private List<String> lines(long tookMs) {

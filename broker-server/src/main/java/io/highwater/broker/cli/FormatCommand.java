@@ -1,6 +1,7 @@
 package io.highwater.broker.cli;
 
 import io.highwater.broker.boot.Broker;
+import io.highwater.broker.boot.DirectoryRights;
 import io.highwater.broker.boot.Node;
 import io.highwater.broker.boot.Reason;
 import io.highwater.broker.boot.StartRefusedException;
@@ -36,6 +37,7 @@ final class FormatCommand implements Command {
                 out.println("All log directories are formatted already.");
                 return 0;
             }
+            DirectoryRights.require(settings.allDirectories());
             NodeIdentity identity = NodeFormat.format(
                     settings,
                     clusterId,

@@ -8,6 +8,7 @@ import io.netty.channel.EventLoop;
 import io.vertx.core.Context;
 import io.vertx.core.net.NetClient;
 import java.io.IOException;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -220,7 +221,8 @@ final class LeaderConnector {
             LOG.warn(
                     "{} cannot connect: {}; next attempts follow at least every {} ms",
                     this,
-                    cause.getMessage(),
+                    Objects.requireNonNullElse(
+                            cause.getMessage(), cause.getClass().getSimpleName()),
                     settings.backoffMs());
         }
         retryLater(cause, outcome);

@@ -1,0 +1,160 @@
+package io.highwater.broker.scripts;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Where the image keeps the data if no setting says so. The lines of the mounts are as Docker and containerd make them. */
+@EnabledOnOs(OS.LINUX)
+class ImageDataFolderTest {
+    private static final String OWN = "/var/lib/kafka/data";
+    private static final String BITNAMI = "/bitnami/kafka/data";
+    private static final String APACHE = "/tmp/kafka-logs";
+    private static final String APACHE_WITHOUT_VARIABLES = "/tmp/kraft-combined-logs";
+    private static final List<String> FOLDERS = List.of(BITNAMI, APACHE, APACHE_WITHOUT_VARIABLES, OWN);
+
+    /** The folder for which each mount is meant. */
+    private static final Map<String, String> MOUNTS = new TreeMap<>(Map.ofEntries(
+            Map.entry("/bitnami", BITNAMI),
+            Map.entry("/bitnami/kafka", BITNAMI),
+            Map.entry(BITNAMI, BITNAMI),
+            Map.entry("/tmp", APACHE),
+            Map.entry(APACHE, APACHE),
+            Map.entry(APACHE_WITHOUT_VARIABLES, APACHE_WITHOUT_VARIABLES),
+            Map.entry(OWN, OWN),
+            Map.entry("/bitnami/kafka/config", OWN),
+            Map.entry("/tmp/kafka", OWN)));
+
+    private static final String ID = "0123456789abcdef".repeat(4);
+    private static final String NAMED = "/var/lib/docker/volumes/shop_data/_data %s rw master:1 - ext4 /dev/vda rw";
+    private static final List<String> LASTING = List.of(
+            NAMED,
+            "/home/a\\040b/data %s rw - btrfs /dev/sda2 rw",
+            "/data %s rw - tmpfs tmpfs rw",
+            "/ %s rw - xfs /dev/nvme1n1 rw");
+    private static final List<String> PASSING = List.of(
+            "/var/lib/docker/volumes/" + ID + "/_data %s rw master:1 - ext4 /dev/vda rw",
+            "/var/lib/containerd/io.containerd.grpc.v1.cri/containers/" + ID + "/volumes/" + ID
+                    + " %s rw - ext4 /dev/vda rw",
+            "/ %s rw,nosuid - tmpfs tmpfs rw");
+
+    @TempDir
+    Path directory;
+
+    private final List<String> roots = new ArrayList<>();
+    private final List<String> expected = new ArrayList<>();
+
+    @Test
+    void aMountThatOutlivesTheContainerGetsTheData() throws Exception {
+        for (String point : MOUNTS.keySet()) {
+            for (String kind : LASTING) {
+                expect(MOUNTS.get(point), List.of(kind.formatted(point)));
+            }
+            for (String kind : PASSING) {
+                expect(OWN, List.of(kind.formatted(point)));
+            }
+        }
+        assertChoices();
+    }
+
+    @Test
+    void dataCountBeforeAnyMount() throws Exception {
+        for (String folder : FOLDERS) {
+            for (String point : MOUNTS.keySet()) {
+                expect(folder, List.of(NAMED.formatted(point)), folder);
+            }
+        }
+        assertChoices();
+    }
+
+    @Test
+    void ofTwoFoldersBothAreNamedUnlessOneIsCertain() throws Exception {
+        for (String first : FOLDERS) {
+            for (String second : FOLDERS.subList(FOLDERS.indexOf(first) + 1, FOLDERS.size())) {
+                String both = first + " and " + second + " both ";
+                expect(both + "have the data of a node", List.of(), first, second);
+                expect(
+                        first.equals(BITNAMI) ? BITNAMI : both + "are mounted for data",
+                        List.of(NAMED.formatted(first), NAMED.formatted(second)));
+            }
+            expect(first, List.of(NAMED.formatted("/tmp"), NAMED.formatted(first)));
+        }
+        assertChoices();
+    }
+
+    @Test
+    void theFolderOfTheMetadataLogIsNotTakenForTheData() throws Exception {
+        container(directory, List.of(NAMED.formatted(APACHE_WITHOUT_VARIABLES), NAMED.formatted(OWN)));
+        Files.createFile(Files.createDirectories(Path.of(directory + APACHE_WITHOUT_VARIABLES))
+                .resolve("meta.properties"));
+
+        assertThat(start("KAFKA_METADATA_LOG_DIR=" + APACHE_WITHOUT_VARIABLES)).contains("log.dirs=" + OWN);
+    }
+
+    @Test
+    void aSettingIsObeyedAndAMountThatItMissesIsNamed() throws Exception {
+        container(directory, List.of(NAMED.formatted(APACHE)));
+
+        assertThat(start("KAFKA_LOG_DIRS=/data/a,/data/b"))
+                .contains("log.dirs=/data/a,/data/b")
+                .contains("the data in /data/a end with this container, although " + APACHE + " is mounted");
+        assertThat(start("KAFKA_LOG_DIRS=" + APACHE + "/1/")).doesNotContain("is mounted");
+        assertThat(start()).contains("log.dirs=" + APACHE).doesNotContain("is mounted");
+    }
+
+    private String start(String... variables) throws Exception {
+        return Installation.in(directory)
+                .echo(List.of(variables), "packaging/image/run")
+                .endsWith(0);
+    }
+
+    private void expect(String choice, List<String> mounts, String... withData) throws IOException {
+        Path root = directory.resolve("root-" + roots.size());
+        container(root, mounts);
+        for (String folder : withData) {
+            Files.createFile(Files.createDirectories(Path.of(root + folder)).resolve("meta.properties"));
+        }
+        roots.add(root.toString());
+        expected.add(root.getFileName() + " " + choice);
+    }
+
+    /** Like every container of the image, it has an anonymous volume, which a mount can replace. */
+    private static void container(Path root, List<String> mounts) throws IOException {
+        Files.createDirectories(root.resolve("tmp"));
+        Files.write(
+                Files.createDirectories(root.resolve("proc/self")).resolve("mountinfo"),
+                Stream.concat(
+                                Stream.of(
+                                        "/ / rw - overlay overlay rw",
+                                        PASSING.get(0).formatted(OWN)),
+                                mounts.stream())
+                        .map(line -> "2 1 8:1 " + line)
+                        .toList());
+    }
+
+    private void assertChoices() throws Exception {
+        List<String> command =
+                new ArrayList<>(List.of("bash", "-euc", """
+                . "$0"
+                die() { echo "${1%%. *}"; exit; }
+                for root; do (printf '%s ' "${root##*/}"; choose_data_folder "$root" ''; echo "$log_dirs"); done
+                """, Script.ROOT + "/packaging/image/data-folder.bash"));
+        command.addAll(roots);
+
+        assertThat(Script.start(directory, List.of(), command.toArray())
+                        .endsWith(0)
+                        .lines())
+                .containsExactlyElementsOf(expected);
+    }
+}
