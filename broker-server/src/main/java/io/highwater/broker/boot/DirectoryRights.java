@@ -1,6 +1,8 @@
 package io.highwater.broker.boot;
 
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.AccessMode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -52,22 +54,23 @@ public final class DirectoryRights {
 
     /** The rest of a sentence; empty if the file is writable. The remedy is for the given directory. */
     private static Optional<String> cause(Path file, Path directory) {
-        if (Files.isWritable(file)) {
-            return Optional.empty();
-        }
         try {
-            if (Files.getFileStore(file).isReadOnly()) {
-                return Optional.of(": its file system is mounted read-only");
-            }
-        } catch (IOException unknown) {
-            // The owner is the more common cause.
+            file.getFileSystem().provider().checkAccess(file, AccessMode.WRITE);
+            return Optional.empty();
+        } catch (AccessDeniedException denied) {
+            return Optional.of(missingRight(file, directory));
+        } catch (IOException e) {
+            return Optional.of(": " + Reason.of(e)); // such as a read-only mount
         }
+    }
+
+    private static String missingRight(Path file, Path directory) {
         Optional<String> user = ownerOf(Path.of("/proc/self"));
         Optional<String> owner = ownerOf(file);
         if (user.isEmpty() || owner.isEmpty()) {
-            return Optional.of(": if another user has created it, give it to this one with chown -R");
+            return ": if another user has created it, give it to this one with chown -R";
         }
-        return Optional.of(" for the user " + user.get() + ": " + remedy(user.get(), owner.get(), directory));
+        return " for the user " + user.get() + ": " + remedy(user.get(), owner.get(), directory);
     }
 
     private static String remedy(String user, String owner, Path directory) {

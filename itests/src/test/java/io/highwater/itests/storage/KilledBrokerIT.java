@@ -27,6 +27,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.config.ConfigResource;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
+import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -70,7 +71,7 @@ class KilledBrokerIT {
                     int before = (int) ((long) UPDATES * kill / (KILLS + 1));
                     numbers.awaitMore(ACKNOWLEDGED_BETWEEN_KILLS);
                     await().until(() -> updates.acknowledged() >= before || written.isDone());
-                    await().until(() -> isCompacting(broker.data()));
+                    awaitCompaction(broker, written);
                     broker.node().kill();
                     broker.start(HIGHWATER);
                 }
@@ -108,6 +109,18 @@ class KilledBrokerIT {
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(1))
                 .atMost(Duration.ofMinutes(5));
+    }
+
+    private static void awaitCompaction(BrokerProcess broker, CompletableFuture<Void> written) {
+        try {
+            await().until(() -> isCompacting(broker.data()) || written.isDone());
+        } catch (ConditionTimeoutException e) {
+            throw new AssertionError(
+                    "no compaction of " + files(broker.data()) + ":\n"
+                            + broker.node().consoleSinceStart(),
+                    e);
+        }
+        assertThat(written).as(broker.node()::consoleSinceStart).isNotDone();
     }
 
     /** Whether there is a file that only a compaction has. */
