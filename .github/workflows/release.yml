@@ -30,10 +30,10 @@ jobs:
           version=$(packaging/version)
           [ "$GITHUB_REF_NAME" = "v$version" ] || { echo "The tag is $GITHUB_REF_NAME, but pom.xml has $version."; exit 1; }
       - uses: ./.github/actions/set-up
-      - run: apt-get install -y --no-install-recommends iproute2 jq kcat openssl skopeo
+      - run: apt-get install -y --no-install-recommends docker.io iproute2 jq kcat openssl skopeo
       - run: packaging/release target/release
       - run: |
-          for test in first-example testcontainers strimzi emulated-image; do
+          for test in first-example docker testcontainers strimzi emulated-image; do
             "packaging/tests/$test" target/release
           done
       - uses: actions/upload-artifact@v7

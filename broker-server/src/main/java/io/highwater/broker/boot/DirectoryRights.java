@@ -15,7 +15,7 @@ public final class DirectoryRights {
 
     private DirectoryRights() {}
 
-    /** @throws StartRefusedException for the first directory that cannot be written */
+    /** Throws a {@link StartRefusedException} for the first directory that cannot be written. */
     public static void require(Collection<Path> directories) {
         for (Path directory : directories) {
             finding(directory).ifPresent(finding -> {

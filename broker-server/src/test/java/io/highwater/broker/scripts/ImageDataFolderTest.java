@@ -62,7 +62,7 @@ class ImageDataFolderTest {
                 expect(MOUNTS.get(point), List.of(kind.formatted(point)));
             }
             for (String kind : PASSING) {
-                expect(OWN, List.of(kind.formatted(point)));
+                expect(MOUNTS.get(point).equals(BITNAMI) ? BITNAMI : OWN, List.of(kind.formatted(point)));
             }
         }
         assertChoices();
@@ -85,12 +85,46 @@ class ImageDataFolderTest {
                 String both = first + " and " + second + " both ";
                 expect(both + "have the data of a node", List.of(), first, second);
                 expect(
+                        first.equals(BITNAMI) ? BITNAMI : both + "have the data of a node",
+                        List.of(NAMED.formatted(first)),
+                        first,
+                        second);
+                expect(
                         first.equals(BITNAMI) ? BITNAMI : both + "are mounted for data",
                         List.of(NAMED.formatted(first), NAMED.formatted(second)));
             }
             expect(first, List.of(NAMED.formatted("/tmp"), NAMED.formatted(first)));
         }
         assertChoices();
+    }
+
+    @Test
+    void dataInAMountOfAllOfTmpMayBeThoseOfTheHost() throws Exception {
+        List<String> both = List.of(NAMED.formatted("/tmp"), NAMED.formatted(OWN));
+        expect(OWN, both, APACHE, OWN);
+        expect(APACHE + " and " + OWN + " both are mounted for data", both, APACHE);
+        assertChoices();
+    }
+
+    @Test
+    void aFolderForBothLogsKeepsItsTopics() throws Exception {
+        String metadata = "KAFKA_METADATA_LOG_DIR=" + APACHE;
+        container(directory, List.of(NAMED.formatted(APACHE)));
+        Path folder = Files.createDirectories(Path.of(directory + APACHE));
+        assertThat(start(metadata)).contains("log.dirs=" + APACHE);
+
+        container(directory, List.of(NAMED.formatted(APACHE), NAMED.formatted(OWN)));
+        Files.createFile(folder.resolve("meta.properties"));
+        Files.createDirectory(folder.resolve("orders-0"));
+        assertThat(start(metadata)).contains("log.dirs=" + APACHE);
+    }
+
+    @Test
+    void aMountThatTheImagesVolumeCoversIsNamed() throws Exception {
+        container(directory, List.of(NAMED.formatted("/var/lib/kafka")));
+
+        assertThat(start())
+                .contains("the data in " + OWN + " end with this container, although /var/lib/kafka is mounted");
     }
 
     @Test
@@ -148,7 +182,8 @@ class ImageDataFolderTest {
                 new ArrayList<>(List.of("bash", "-euc", """
                 . "$0"
                 die() { echo "${1%%. *}"; exit; }
-                for root; do (printf '%s ' "${root##*/}"; choose_data_folder "$root" ''; echo "$log_dirs"); done
+                metadata_dir=
+                for image_root; do (printf '%s ' "${image_root##*/}"; choose_data_folder; echo "$log_dirs"); done
                 """, Script.ROOT + "/packaging/image/data-folder.bash"));
         command.addAll(roots);
 

@@ -36,7 +36,8 @@ final class KeyUpdates implements AutoCloseable {
     KeyUpdates(String servers, String topic, int keys) {
         this.topic = topic;
         this.keys = keys;
-        this.producer = Clients.producer(servers, Map.of("delivery.timeout.ms", "180000", "linger.ms", "5"));
+        this.producer = Clients.producer(
+                servers, Map.of("delivery.timeout.ms", "180000", "max.block.ms", "180000", "linger.ms", "5"));
     }
 
     /** Returns when all are acknowledged. */

@@ -36,6 +36,7 @@ final class NumberedRecords implements AutoCloseable {
     void awaitMore(int records) {
         int count = acknowledged.get() + records;
         await().atMost(Duration.ofMinutes(2)).until(() -> acknowledged.get() >= count || !failures.isEmpty());
+        assertThat(failures).isEmpty();
     }
 
     /** After {@link #close}. */
@@ -55,8 +56,8 @@ final class NumberedRecords implements AutoCloseable {
     private int produce() {
         Semaphore room = new Semaphore(MAX_IN_FLIGHT);
         int next = 0;
-        try (KafkaProducer<String, String> producer =
-                Clients.producer(servers, Map.of("delivery.timeout.ms", "180000", "linger.ms", "1"))) {
+        try (KafkaProducer<String, String> producer = Clients.producer(
+                servers, Map.of("delivery.timeout.ms", "180000", "max.block.ms", "180000", "linger.ms", "1"))) {
             while (!isClosed) {
                 room.acquireUninterruptibly();
                 var unused =

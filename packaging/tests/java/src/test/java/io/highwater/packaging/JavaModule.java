@@ -20,7 +20,10 @@ final class JavaModule {
         start("KafkaContainer", new KafkaContainer("apache/kafka:3.8.0"), 9092);
         start("ConfluentKafkaContainer", new ConfluentKafkaContainer(CONFLUENT), 9092);
         start("the older class", new org.testcontainers.containers.KafkaContainer(CONFLUENT), 9093);
-        start("the older class with KRaft", new org.testcontainers.containers.KafkaContainer(CONFLUENT).withKraft(), 9093);
+        start(
+                "the older class with KRaft",
+                new org.testcontainers.containers.KafkaContainer(CONFLUENT).withKraft(),
+                9093);
         Runtime.getRuntime().halt(0); // a hook would remove them
     }
 
