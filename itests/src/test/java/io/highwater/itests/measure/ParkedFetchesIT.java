@@ -23,18 +23,17 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Waiting fetches cost memory but no CPU time. A connection may have 64 requests in flight. */
+/** Waiting fetches cost memory but no CPU time. As in Kafka, only one of each connection waits. */
 @Tag("measure")
 class ParkedFetchesIT {
     private static final String TOPIC = "orders";
     private static final String WAITING =
             "kafka_server_delayedoperationpurgatory_purgatorysize{delayedOperation=\"Fetch\"}";
-    private static final int PER_CONNECTION = 64;
-    private static final int FETCHES = 100_000;
+    private static final int FETCHES = 5_000;
     private static final int SECONDS = 30;
 
     @Test
-    void aHundredThousandWaitingFetchesCostAlmostNoCpu(@TempDir Path directory) throws Exception {
+    void thousandsOfWaitingFetchesCostAlmostNoCpu(@TempDir Path directory) throws Exception {
         List<Socket> sockets = new ArrayList<>();
         try (BenchmarkCluster bench = new BenchmarkCluster(directory, "")) {
             bench.createTopic(TOPIC, 1, Map.of(), 1);
@@ -43,13 +42,13 @@ class ParkedFetchesIT {
             double memoryBefore = bench.liveMiB(1);
             String address = bench.servers().split(",", -1)[0];
             int port = Integer.parseInt(address.substring(address.indexOf(':') + 1));
-            while (sockets.size() < FETCHES / PER_CONNECTION) {
+            while (sockets.size() < FETCHES) {
                 sockets.add(waiting(port));
             }
             Awaitility.await()
                     .atMost(Duration.ofMinutes(2))
                     .pollInterval(Duration.ofSeconds(1))
-                    .until(() -> bench.scrape(1).value(WAITING) >= sockets.size() * PER_CONNECTION);
+                    .until(() -> bench.scrape(1).value(WAITING) >= FETCHES);
             double memory = bench.liveMiB(1) - memoryBefore;
             rest();
 
@@ -57,9 +56,9 @@ class ParkedFetchesIT {
 
             double waiting = bench.scrape(1).value(WAITING);
             System.out.printf(
-                    "%.0f fetches wait on %d connections: %.2f %% of a core for %d s, %.2f %% without them; %.0f bytes of memory each%n",
-                    waiting, sockets.size(), 100 * share, SECONDS, 100 * idle, memory * (1 << 20) / waiting);
-            assertThat(waiting).isGreaterThanOrEqualTo(sockets.size() * PER_CONNECTION);
+                    "%.0f fetches wait: %.2f %% of a core for %d s, %.2f %% without them; %.0f bytes of memory each%n",
+                    waiting, 100 * share, SECONDS, 100 * idle, memory * (1 << 20) / waiting);
+            assertThat(waiting).isGreaterThanOrEqualTo(FETCHES);
             assertThat(share - idle).as("share of a core").isLessThan(0.03);
         } finally {
             for (Socket socket : sockets) {
@@ -78,14 +77,11 @@ class ParkedFetchesIT {
                                 new FetchRequest.PartitionData(Uuid.ZERO_UUID, 0, -1, 1 << 20, Optional.empty())))
                 .build((short) 12);
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
-        for (int i = 0; i < PER_CONNECTION; i++) {
-            ByteBuffer frame =
-                    fetch.serializeWithHeader(new RequestHeader(fetch.apiKey(), fetch.version(), "waits", i));
-            ByteBuffer fullyReplicated = ByteBuffer.allocate(4 + frame.remaining())
-                    .putInt(frame.remaining())
-                    .put(frame);
-            socket.getOutputStream().write(fullyReplicated.array());
-        }
+        ByteBuffer request = fetch.serializeWithHeader(new RequestHeader(fetch.apiKey(), fetch.version(), "waits", 0));
+        ByteBuffer frame = ByteBuffer.allocate(4 + request.remaining())
+                .putInt(request.remaining())
+                .put(request);
+        socket.getOutputStream().write(frame.array());
         return socket;
     }
 
