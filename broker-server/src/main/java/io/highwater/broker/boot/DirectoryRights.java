@@ -29,9 +29,14 @@ public final class DirectoryRights {
         if (!Files.exists(directory)) {
             Path parent = nearestExisting(directory);
             String missing = subject + " does not exist and cannot be created, because " + parent;
-            return Files.isDirectory(parent)
-                    ? cause(parent, parent).map(cause -> missing + " is not writable" + cause)
-                    : Optional.of(missing + " is not a directory");
+            if (!Files.isDirectory(parent)) {
+                return Optional.of(missing + " is not a directory");
+            }
+            // No advice to change the parent, which may be / or /var/lib.
+            String user = ownUser().orElseGet(() -> System.getProperty("user.name", ""));
+            return Files.isWritable(parent)
+                    ? Optional.empty()
+                    : Optional.of(missing + " is not writable: create the log directory for the user " + user);
         }
         if (!Files.isDirectory(directory)) {
             return Optional.of(subject + " is not a directory");
@@ -65,7 +70,7 @@ public final class DirectoryRights {
     }
 
     private static String missingRight(Path file, Path directory) {
-        Optional<String> user = ownerOf(Path.of("/proc/self"));
+        Optional<String> user = ownUser();
         Optional<String> owner = ownerOf(file);
         if (user.isEmpty() || owner.isEmpty()) {
             return ": if another user has created it, give it to this one with chown -R";
@@ -81,6 +86,10 @@ public final class DirectoryRights {
                 + (owner.equals(ROOT) ? "Give" : "Run the node as that user (docker run --user " + owner + "), or give")
                 + " it to this one with chown -R " + user + " " + directory
                 + "; for a container, in the folder that is mounted there";
+    }
+
+    private static Optional<String> ownUser() {
+        return ownerOf(Path.of("/proc/self"));
     }
 
     /** As a number, because names differ between a container and its host. */
