@@ -82,26 +82,21 @@ class SeparateRolesIT {
         Broker first = controller(
                 10, ports.get(0), Map.of("controller.quorum.bootstrap.servers", "127.0.0.1:" + ports.get(0)));
         controller(11, ports.get(1), Map.of("controller.quorum.bootstrap.servers", controllers));
-        controller(
-                12,
-                ports.get(2),
-                Map.of(
-                        "controller.quorum.bootstrap.servers",
-                        controllers,
-                        "controller.quorum.auto.join.enable",
-                        "true"));
         broker(1, ports.get(3), controllers);
         broker(2, ports.get(4), controllers);
         String servers = "127.0.0.1:" + ports.get(3) + ",127.0.0.1:" + ports.get(4);
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", servers))) {
-            await().until(() -> voters(admin).equals(Set.of(10, 12)));
+            // By hand first: the leader refuses a change while another is uncommitted, and only a joining node asks again.
             admin.addRaftVoter(
                             11,
-                            observer(admin, 11).replicaDirectoryId(),
+                            caughtUpObserver(admin, 11).replicaDirectoryId(),
                             Set.of(new RaftVoterEndpoint("CONTROLLER", "127.0.0.1", ports.get(1))))
                     .all()
                     .get();
-            assertThat(voters(admin)).containsExactlyInAnyOrder(10, 11, 12);
+            assertThat(voters(admin)).containsExactlyInAnyOrder(10, 11);
+            controller(12, ports.get(2), Map.of(SERVERS, controllers, "controller.quorum.auto.join.enable", "true"));
+            await().until(() -> voters(admin).equals(Set.of(10, 11, 12)));
+            awaitEqualLogs(admin);
 
             stop(first);
 
@@ -235,11 +230,21 @@ class SeparateRolesIT {
                 .toList());
     }
 
-    /** Waits for a leader that knows the observer; a new one does not, until the observer has asked it for records. */
-    private static QuorumInfo.ReplicaState observer(Admin admin, int id) {
+    /** The leader names a new voter before the others have that record. */
+    private static void awaitEqualLogs(Admin admin) {
+        await().until(() -> quorum(admin).voters().stream()
+                        .map(QuorumInfo.ReplicaState::logEndOffset)
+                        .distinct()
+                        .count()
+                == 1);
+    }
+
+    /** The leader refuses a voter that it does not know, or that has never caught up. */
+    private static QuorumInfo.ReplicaState caughtUpObserver(Admin admin, int id) {
         return await().until(
                         () -> quorum(admin).observers().stream()
-                                .filter(each -> each.replicaId() == id)
+                                .filter(each -> each.replicaId() == id
+                                        && each.lastCaughtUpTimestamp().isPresent())
                                 .findFirst(),
                         Optional::isPresent)
                 .orElseThrow();
