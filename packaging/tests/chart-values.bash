@@ -17,6 +17,35 @@ pod_of() { render "{$1}" | as_json | jq -c "select(.kind == \"StatefulSet\").spe
 refuses() { check "refused: $2" fails_with "$1" render "{$2}"; } # REASON VALUES
 outside() { echo "$secrets, externalAccess: {enabled: true, $1}"; } # VALUES
 
+# Each variable that the chart gives a node would override the setting of that name.
+refuses_what_it_overrides() {
+    local variable setting values="$secrets, externalAccess: {enabled: true}, rackAwareness: {enabled: true}"
+    values+=', backup: {store: "s3://bucket", secretName: a}'
+    render "{$values}" | grep -oE '\bKAFKA_[A-Z_]+' | sort -u > overriding && grep -qx KAFKA_NODE_ID overriding || return
+    while read -r variable; do
+        setting=$(tr A-Z_ a-z. <<< "${variable#KAFKA_}")
+        fails_with "$setting" render "{$values, settings: {$setting: a}}" || return
+        # The user's variables come after those of the pod, but before those of its start script.
+        [[ $variable == KAFKA_HIGHWATER_BACKUP_* ]] || fails_with "$setting" render "{$values, env: [{name: $variable, value: a}]}" || return
+    done < overriding
+}
+
+check_overridden_settings() {
+    local variable host
+    check "what the chart's variables would override is refused" refuses_what_it_overrides
+    refuses 'with the value clusterId' 'settings: {highwater.cluster.id: a}'
+    for variable in KAFKA_{HIGHWATER_,KRAFT_,}CLUSTER_ID KAFKA_BROKER_ID; do
+        refuses 'only the chart can set' "env: [{name: $variable, value: a}]"
+    done
+    for host in 127.0.0.1 localhost '[::1]'; do
+        refuses highwater.http.host "settings: {highwater.http.host: '$host'}"
+        refuses highwater.http.host "env: [{name: KAFKA_HIGHWATER_HTTP_HOST, value: '$host'}]"
+    done
+    check 'the address that holds anyway is taken' render '{settings: {highwater.http.host: 0.0.0.0}}'
+    check 'a variable can choose IPv6' render '{env: [{name: KAFKA_HIGHWATER_HTTP_HOST, value: "::"}]}'
+    check 'without logins, the users can be a setting' render '{settings: {listener.name.clients.plain.sasl.jaas.config: a}}'
+}
+
 check_settings() {
     local values
     check 'replicas follow the nodes' prints default.replication.factor=3 render '{controllers: 1}'

@@ -20,20 +20,42 @@
 {{- end }}
 {{- end }}
 {{- $settings := .Values.settings | default dict }}
+{{- $variables := dict }}
+{{- range .Values.env }}{{ $_ := set $variables .name (.value | default "") }}{{ end }}
+
+{{- /* The settings that only the chart can set, with the reason. The pods would ignore most of them. */}}
+{{- $own := dict "highwater.http.port" "the probes and the Service use 9404" }}
 {{- range list "node.id" "process.roles" "listeners" "advertised.listeners" }}
-{{- if hasKey $settings . }}
-{{- fail (printf "the setting %s differs from pod to pod, so only the chart can set it" .) }}
+{{- $_ := set $own . "it differs from pod to pod" }}
 {{- end }}
-{{- end }}
-{{- $variables := list }}
-{{- range .Values.env }}{{ $variables = append $variables .name }}{{ end }}
 {{- range list "log.dirs" "log.dir" "metadata.log.dir" }}
-{{- if or (hasKey $settings .) (has (printf "KAFKA_%s" . | upper | replace "." "_") $variables) }}
-{{- fail (printf "only the chart can set %s: anywhere but on a pod's volume, the data would end with the pod" .) }}
+{{- $_ := set $own . "anywhere but on a pod's volume, the data would end with the pod" }}
+{{- end }}
+{{- range list "highwater.cluster.id" "cluster.id" "kraft.cluster.id" }}
+{{- $_ := set $own . "remove it; only a new installation may choose its id, with the value clusterId" }}
+{{- end }}
+{{- if .Values.logins.secretName }}
+{{- range list "clients" "controller" }}
+{{- $_ := set $own (printf "listener.name.%s.plain.sasl.jaas.config" .) "the users are those of logins.secretName" }}
 {{- end }}
 {{- end }}
-{{- if or (hasKey $settings "highwater.http.port") (has "KAFKA_HIGHWATER_HTTP_PORT" $variables) }}
-{{- fail "only the chart can set highwater.http.port: the probes and the Service use 9404" }}
+{{- range $name, $reason := $own }}
+{{- if or (hasKey $settings $name) (hasKey $variables (printf "KAFKA_%s" $name | upper | replace "." "_")) }}
+{{- fail (printf "only the chart can set %s: %s" $name $reason) }}
+{{- end }}
+{{- end }}
+{{- if hasKey $variables "KAFKA_BROKER_ID" }}
+{{- fail "only the chart can set broker.id: it differs from pod to pod" }}
+{{- end }}
+{{- range list "access.key.id" "secret.access.key" }}
+{{- if and ($.Values.backup).secretName (hasKey $settings (print "highwater.backup.config.storage.aws." .)) }}
+{{- fail (printf "only the chart can set highwater.backup.config.storage.aws.%s: backup.secretName has the keys" .) }}
+{{- end }}
+{{- end }}
+{{- /* The image overrides the setting. With a variable, a pod may listen on IPv6, or only on its own address. */}}
+{{- $hosts := list (get $variables "KAFKA_HIGHWATER_HTTP_HOST") (get $variables "KAFKA_CFG_HIGHWATER_HTTP_HOST") | join " " }}
+{{- if or (ne (get $settings "highwater.http.host" | default "0.0.0.0" | toString) "0.0.0.0") (regexMatch `(^| )(localhost|127\.|\[?::1\]?( |$))` $hosts) }}
+{{- fail "only the chart can set highwater.http.host: the probes and the other nodes ask the pod's address. Protect that port with an authorizer, highwater.http.token or a NetworkPolicy" }}
 {{- end }}
 {{- if and (get $settings "authorizer.class.name") (not .Values.logins.secretName) (not (get $settings "super.users")) }}
 {{- fail "an authorizer would lock out the nodes: set logins.secretName, or name them in the setting super.users" }}
