@@ -124,6 +124,22 @@ class ImageSettingsTest {
         assertThat(run(PROTOCOL + "SASL_PLAINTEXT", option).endsWith(0)).doesNotContain("sasl.jaas.config");
     }
 
+    @ParameterizedTest
+    @CsvSource({"127.0.0.1, , true", "node1, , true", "0.0.0.0, , false", "127.0.0.1, 127.0.0.1, false"})
+    void anAddressForHttpInAMountedFileIsNotIgnoredInSilence(String inFile, String variable, boolean isNamed)
+            throws Exception {
+        Files.writeString(
+                Files.createDirectory(directory.resolve("config")).resolve("server.properties"),
+                "highwater.http.host=" + inFile);
+
+        String output = run("KAFKA_HIGHWATER_HTTP_HOST=" + (variable == null ? "" : variable))
+                .endsWith(0);
+
+        assertThat(output.contains("is ignored, and HTTP listens on all addresses"))
+                .as(output)
+                .isEqualTo(isNamed);
+    }
+
     @Test
     void doctorGetsTheSettingsOfTheStart() throws Exception {
         Script doctor =
