@@ -1,6 +1,24 @@
 #!/bin/bash
 # stop.sh SECONDS: waits until this node can stop without harm, or for so long. Kubernetes stops it afterwards in any case.
 pod=${HOSTNAME%%.*}
+
+# Kubernetes drops what a hook prints, but keeps the output of the first process.
+if [ -w /proc/1/fd/1 ]; then exec > /proc/1/fd/1 2>&1; fi
+
+# As after helm uninstall. The second name shows that the name server answers at all.
+is_service_gone() {
+    ! getent hosts "$DOMAIN." > /dev/null && getent hosts "kubernetes.default.svc.${DOMAIN#*.*.svc.}." > /dev/null
+}
+
 # The node's options for Java, such as its heap and its JMX port, are not for a second process.
-exec env -i PATH="$PATH" JAVA_HOME="${JAVA_HOME:-}" HIGHWATER_HEAP=128m \
-    highwater can-stop "${pod##*-}" --wait "$1" --bootstrap-server "$pod.$DOMAIN:9092" --command-config /tmp/client.properties
+env -i PATH="$PATH" JAVA_HOME="${JAVA_HOME:-}" HIGHWATER_HEAP=128m \
+    highwater can-stop "${pod##*-}" --wait "$1" --bootstrap-server "$pod.$DOMAIN:9092" --command-config /tmp/client.properties &
+while kill -0 $! 2> /dev/null; do
+    if is_service_gone; then
+        echo "highwater: the Service $DOMAIN is gone, so this pod stops without asking the others"
+        kill $!
+        exit 0
+    fi
+    sleep 0.5
+done
+wait $!
