@@ -12,11 +12,15 @@ type Json<T> = T extends string ? `${T}` : T extends object ? { [K in keyof T]: 
 /** Grafana fills in the defaults of a panel's options. */
 type Optional<T> = T extends object ? { [K in keyof T]?: Optional<T[K]> } : T;
 
-/** An override of a table's column. */
+/** An override of a table's column, or of a graph's query. */
 type Property =
   | { id: 'unit'; value: string }
+  | { id: 'decimals'; value: number }
   | { id: 'color'; value: grafana.FieldColor }
   | { id: 'mappings'; value: grafana.ValueMapping[] }
+  | { id: 'custom.axisLabel'; value: string }
+  | { id: 'custom.axisPlacement'; value: grafana.AxisPlacement }
+  | { id: 'custom.drawStyle'; value: grafana.GraphDrawStyle }
   | { id: 'custom.cellOptions'; value: grafana.TableCellOptions };
 
 type Panel<Type, Options, Custom> = Omit<grafana.Panel, 'type' | 'options' | 'fieldConfig'> & {

@@ -81,6 +81,17 @@ record Panel(String dashboard, JsonObject json, boolean isFolded) {
         return mappings;
     }
 
+    /** The value that an override gives to a property of the fields that it matches. */
+    Optional<Object> overridden(String matcher, String fields, String property) {
+        return Dashboards.objects(json.getJsonObject("fieldConfig"), "overrides").stream()
+                .filter(override ->
+                        override.getJsonObject("matcher").equals(JsonObject.of("id", matcher, "options", fields)))
+                .flatMap(override -> Dashboards.objects(override, "properties").stream())
+                .filter(each -> each.getString("id").equals(property))
+                .map(each -> each.getValue("value"))
+                .findFirst();
+    }
+
     private Optional<JsonObject> mapped(double value) {
         return mappings().stream()
                 .map(mapping -> mapping.getJsonObject("options"))

@@ -2,9 +2,12 @@ package io.highwater.itests.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -139,6 +142,59 @@ class PanelRulesTest {
         assertThat(PANELS)
                 .filteredOn(panel -> panel.is("table"))
                 .allMatch(panel -> panel.defaults().getString("unit").equals("none"));
+    }
+
+    /** With any other unit, Grafana formats text that looks like a number: the topic 007 would be "7". */
+    @Test
+    void tablesShowNamesAsText() {
+        assertThat(PANELS)
+                .filteredOn(panel -> panel.is("table"))
+                .allMatch(panel -> panel.overridden("byType", "string", "unit").equals(Optional.of("string")));
+    }
+
+    /** Without an order, the labels are sorted by name, and Partition stands before Topic. */
+    @Test
+    void columnsGoFromTheWholeToItsPartsAndThenToTheValues() {
+        List<String> order = List.of(
+                "consumergroup",
+                "topic",
+                "partition",
+                "broker",
+                "follower",
+                "instance",
+                "listener",
+                "subject",
+                "Value");
+
+        assertThat(PANELS).filteredOn(panel -> panel.is("table")).allSatisfy(panel -> {
+            JsonObject organize =
+                    Dashboards.objects(panel.json(), "transformations").get(1).getJsonObject("options");
+            JsonObject places = organize.getJsonObject("indexByName");
+            assertThat(places.fieldNames())
+                    .isEqualTo(organize.getJsonObject("renameByName").fieldNames());
+            assertThat(places.fieldNames().stream()
+                            .sorted(Comparator.comparing(places::getInteger))
+                            .map(column -> order.indexOf(column.replaceFirst(" #.", ""))))
+                    .doesNotContain(-1)
+                    .isSorted();
+        });
+    }
+
+    /** Kafka's coordinator renews these gauges every 60 s. */
+    @Test
+    void countsOfGroupsThatMayBeStaleAreOnlyInGraphsThatSaySo() {
+        assertThat(using("group_count|numgroups"))
+                .isNotEmpty()
+                .allMatch(panel -> panel.is("timeseries")
+                        && panel.json().getString("description", "").contains("once a minute"));
+    }
+
+    /** A graph draws the number and not the word, and -1 is below its axis. */
+    @Test
+    void graphsHaveNoWordsForValues() {
+        assertThat(PANELS)
+                .filteredOn(panel -> panel.is("timeseries"))
+                .allMatch(panel -> panel.mappings().isEmpty());
     }
 
     /** Prometheus extrapolates an increase. */

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.highwater.itests.metrics.PrometheusServer.Job;
 import io.highwater.itests.rig.LaunchedCluster;
 import io.highwater.itests.rig.Scrape;
+import io.vertx.core.json.JsonObject;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -22,6 +25,8 @@ import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Dashboards and alerts with a real Prometheus. Fails unless {@code prometheus} and {@code promtool} are on the PATH. */
 @Tag("long")
@@ -58,6 +63,57 @@ class PrometheusIT {
             parts.forEach(part -> command.add(part.toString()));
         }
         assertThat(PrometheusServer.promtool(command.toArray(String[]::new))).contains("SUCCESS");
+    }
+
+    /** Follower 2 has not fetched partition 0, and lags in more partitions than a table lists. */
+    @ParameterizedTest
+    @CsvSource({"records, Lag in records, Followers furthest behind", "seconds, Lag in time, Followers longest behind"})
+    void aFollowerWithoutALagIsNotHiddenByOthers(String unit, String graph, String table) throws Exception {
+        Map<String, Integer> series = new TreeMap<>(Map.of("up{job='j',instance='a'}", 1));
+        IntStream.range(0, 30)
+                .forEach(partition -> series.put(
+                        "highwater_follower_lag_%s{job='j',instance='a',topic='t',partition='%d',follower='2'}"
+                                .formatted(unit, partition),
+                        partition == 0 ? -1 : partition));
+        List<String> lines = panel("replication: " + graph).queries();
+
+        assertSum(series, lines.get(0), 29);
+        assertSum(series, lines.get(lines.size() - 1), 1);
+        assertSum(series, "(" + panel("replication: " + table).queries().get(0) + ") < 0", -1);
+    }
+
+    /** While a group moves, two coordinators may report it. */
+    @Test
+    void theTileOfGroupsCountsEachGroupOnce() throws Exception {
+        String query = panel("groups: Groups").queries().get(0);
+
+        assertSum(Map.of("highwater_network_bytes_in_total{job='j'}", 7), query, 0);
+        assertSum(
+                Map.of(
+                        "kafka_consumergroup_members{job='j',instance='a',consumergroup='moving'}", 5,
+                        "kafka_consumergroup_members{job='j',instance='b',consumergroup='moving'}", 5,
+                        "kafka_consumergroup_members{job='j',instance='b',consumergroup='empty'}", 0),
+                query,
+                2);
+    }
+
+    /** Lets promtool evaluate a panel's query on these series of the job {@code j}. */
+    private void assertSum(Map<String, Integer> series, String query, int sum) throws Exception {
+        List<JsonObject> input = series.entrySet().stream()
+                .map(each -> JsonObject.of(
+                        "series", each.getKey(), "values", each.getValue().toString()))
+                .toList();
+        JsonObject expected = JsonObject.of(
+                "expr",
+                "sum(" + query.replace("$job", "j").replace("$topic", ".*") + ")",
+                "exp_samples",
+                List.of(JsonObject.of("labels", "{}", "value", sum)));
+        JsonObject test = JsonObject.of("interval", "1m", "input_series", input, "promql_expr_test", List.of(expected));
+        Path file = Files.writeString(
+                directory.resolve("panel.yml"),
+                JsonObject.of("tests", List.of(test)).encode());
+
+        assertThat(PrometheusServer.promtool("test", "rules", file.toString())).contains("SUCCESS");
     }
 
     @Test
@@ -130,6 +186,7 @@ class PrometheusIT {
     private void underTraffic() {
         eventually(() -> {
             assertHealthy();
+            assertThat(shown("groups: Groups")).containsValue("3");
             assertThat(shown("cluster: Bytes in")).containsOnlyKeys("1", "2", "3");
             assertThat(shown("broker: Requests"))
                     .containsKeys("FetchConsumer", "FetchFollower", "EndTxn")
