@@ -86,6 +86,7 @@ final class Warnings {
         if (seenNodes() > 1) {
             oneCopyIn("offsets.topic.replication.factor", "the committed offsets");
             oneCopyIn("transaction.state.log.replication.factor", "the state of transactions");
+            oneCopyIn("share.coordinator.state.topic.replication.factor", "the acknowledgements of share groups");
             if (copies == 1 && config.getBoolean("auto.create.topics.enable")) {
                 say(
                         "default.replication.factor=1 in a cluster of several nodes: topics that clients create by using them are"

@@ -46,6 +46,9 @@ class WarningsTest {
                 arguments(
                         THREE_VOTERS + ";offsets.topic.replication.factor=1",
                         "committed offsets are lost with one node"),
+                arguments(
+                        THREE_VOTERS + ";share.coordinator.state.topic.replication.factor=1",
+                        "share groups are lost with one node"),
                 arguments(THREE_VOTERS, "default.replication.factor=1 in a cluster of several nodes"),
                 arguments("log.dirs=/tmp/kafka-logs", "empty /tmp"),
                 arguments("message.max.bytes=209715200", "is more than a request may have"),
