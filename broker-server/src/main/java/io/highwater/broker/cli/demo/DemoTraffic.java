@@ -3,6 +3,7 @@ package io.highwater.broker.cli.demo;
 import io.highwater.broker.thread.Threads;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
@@ -15,10 +16,13 @@ public final class DemoTraffic {
     private static final int LAG_PER_PARTITION = 75;
     private static final Duration HISTORY = Duration.ofMinutes(2);
     private static final Duration MAX_START = Duration.ofMinutes(2);
+    private static final Duration MAX_STOP = Duration.ofSeconds(30);
     private static final long PAUSE_MS = 1_000;
 
     /** Of each client, so that the log has a bound. */
     private static final int MAX_PRINTED_FAILURES = 100;
+
+    private static volatile boolean isStopping;
 
     private DemoTraffic() {}
 
@@ -45,14 +49,31 @@ public final class DemoTraffic {
         cluster.prepare(clusterId, deadline);
         Map<String, Supplier<DemoClient>> clients = clients(cluster);
         CountDownLatch working = new CountDownLatch(clients.size());
-        clients.forEach((name, client) -> Threads.create("demo-" + name, () -> keepRunning(name, client, working))
-                .start());
+        List<Thread> threads = clients.entrySet().stream()
+                .map(each -> Threads.create(
+                        "demo-" + each.getKey(), () -> keepRunning(each.getKey(), each.getValue(), working)))
+                .toList();
+        Runtime.getRuntime().addShutdownHook(Threads.create("demo-stop", () -> stop(threads)));
+        threads.forEach(Thread::start);
         if (!working.await(Duration.between(Instant.now(), deadline).toMillis(), TimeUnit.MILLISECONDS)) {
             throw new KafkaException(working.getCount() + " of them did nothing for " + MAX_START.toSeconds() + " s");
         }
         System.out.println("All clients work."); // bin/demo.bash waits for this line
         while (owner.isAlive()) {
             Thread.sleep(PAUSE_MS);
+        }
+    }
+
+    /** Lets the consumers leave their groups. Otherwise those of the next start wait 45 s for their partitions. */
+    private static void stop(List<Thread> threads) {
+        isStopping = true;
+        long deadlineNs = System.nanoTime() + MAX_STOP.toNanos();
+        try {
+            for (Thread thread : threads) {
+                TimeUnit.NANOSECONDS.timedJoin(thread, deadlineNs - System.nanoTime());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
     }
 
@@ -76,9 +97,9 @@ public final class DemoTraffic {
         boolean hasWorked = false;
         long failures = 0;
         try {
-            while (true) {
+            while (!isStopping) {
                 try (DemoClient client = newClient.get()) {
-                    while (true) {
+                    while (!isStopping) {
                         if (client.step(System.currentTimeMillis()) && !hasWorked) {
                             hasWorked = true;
                             working.countDown();
