@@ -138,6 +138,23 @@ class DashboardsTest {
         assertThat(Dashboards.FOLDER.resolve("compose.yaml")).content().contains(ofDemo);
     }
 
+    /** Patch releases of a Grafana have the same schema. */
+    @Test
+    void theComposeFileHasTheGrafanaWhoseSchemaIsChecked() throws IOException {
+        String version = new JsonObject(Files.readString(Dashboards.FOLDER.resolve("schema/package.json")))
+                .getJsonObject("devDependencies")
+                .getString("@grafana/schema");
+
+        assertThat(Dashboards.FOLDER.resolve("compose.yaml"))
+                .content()
+                .contains("image: grafana/grafana:" + version.replaceFirst("\\d+$", ""));
+    }
+
+    @Test
+    void aVisitorOfGrafanaCanOnlyLook() {
+        assertThat(Dashboards.FOLDER.resolve("compose.yaml")).content().contains("GF_AUTH_ANONYMOUS_ORG_ROLE: Viewer");
+    }
+
     @Test
     void aQueryIsParsed() {
         PromQuery query =
