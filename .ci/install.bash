@@ -137,8 +137,14 @@ install_gradle() {
     export GRADLE
 }
 
+# The kubelet takes the containerd of Docker.
 install_kubernetes() {
-    has kube-apiserver || from_conda_forge kubernetes kubernetes-server kubernetes-client etcd
+    has kubelet || from_conda_forge kubernetes kubernetes-{server,node,client}=1.34 etcd coredns
+    if [ ! -x "${CNI_PLUGINS:-/usr/lib/cni}/bridge" ]; then
+        update_packages containernetworking-plugins
+        (cd "$scratch" && apt-get -qq download containernetworking-plugins && dpkg-deb -x containernetworking-plugins_*.deb .)
+        export CNI_PLUGINS=$scratch/usr/lib/cni
+    fi
 }
 
 install_for() { # STAGE
@@ -150,11 +156,19 @@ install_for() { # STAGE
             ;;
         browser) need chromium ;;
         samples) need kcat curl npm; install_python ;;
-        release) need kcat jq openssl ip npm skopeo gpg curl zip unzip; install_registry_and_helm; unpack_docker ;;
+        release)
+            need kcat jq openssl ip npm skopeo gpg curl zip unzip
+            install_registry_and_helm; unpack_docker; install_kubernetes
+            ;;
         upgrade | takeover | measure) need kcat openssl ;;
         foreign) need kcat jq curl npm; install_java_25 ;;
         java-25) install_java_25 ;;
         all-samples) install_gradle ;;
-        all-packages) install_for release; need debootstrap kadmin.local; unpack_prometheus; install_kubernetes ;;
+        all-packages)
+            install_for release
+            need debootstrap kadmin.local
+            unpack_prometheus
+            has docker-compose || from_conda_forge compose docker-compose
+            ;;
     esac
 }

@@ -26,6 +26,6 @@ jobs:
       - uses: actions/checkout@v7
         with:
           persist-credentials: false
-          fetch-depth: 0 # two stages build an older release
+          fetch-depth: 0 # three stages build an older release
       - uses: ./.github/actions/set-up
       - run: .ci/run ${{ matrix.stage }}

@@ -3,25 +3,35 @@
 set -euo pipefail
 
 tests=$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")
-container=$tests/../image/container
 work=/run/work
 passed=0
 
 die() { echo "FAILED  $*" >&2; exit 1; }
+usage() { sed -n '/^# shellcheck/q; 2,$s/^# //p' "$0" >&2; exit 2; }
 
 # Goes on in namespaces of its own: only loopback is there, and all processes and mounts end with the test.
 # Sets `release` and `version`, and changes to `work`, an empty folder in memory.
 isolate() { # MAX_SECONDS FOLDER
-    [ -f "${2:-}/SHA256SUMS" ] || { sed -n '2,/^[^#]/s/^# //p' "$0" >&2; exit 2; }
+    [ -f "${2:-}/SHA256SUMS" ] || usage
     release=$(readlink -f "$2")
     if [ $$ != 1 ]; then
-        exec timeout --foreground -s KILL "$1" unshare --net --mount --pid --fork --kill-child --mount-proc "$(readlink -f "$0")" "$release" "${@:3}"
+        exec timeout --foreground -s KILL "$1" unshare --net --mount --uts --ipc --pid --fork --kill-child --mount-proc \
+            "$(readlink -f "$0")" "$release" "${@:3}"
     fi
     version=$("$tests/../version")
     ip link set lo up
     mount -t tmpfs -o mode=755 work /run
     mkdir $work
     cd $work
+}
+
+keep_changes_in_memory() { # FOLDER...: without the first slash
+    local folder layer
+    for folder in "$@"; do
+        layer=$work/layers/$folder
+        mkdir -p "$layer"/{upper,work}
+        mount -t overlay -o "lowerdir=/$folder,upperdir=$layer/upper,workdir=$layer/work" overlay "/$folder"
+    done
 }
 
 check() { # WHAT COMMAND...: ends the test if the command fails
@@ -83,9 +93,7 @@ unpack_image() { # [ARCHITECTURE]
     done
 }
 
-in_image() { # OPTION... ROOTFS COMMAND...: a container on the test's loopback
-    "$container" run -n "$@"
-}
+first_example() { grep -m 1 -A 1 '^echo hello | kcat' "$tests/../../README.md"; }
 
 # Makes $work/tls with ca.crt, and tls.key and tls.crt for the given names.
 make_certificate() { # ALTERNATIVE_NAMES

@@ -6,15 +6,12 @@ cgroup=/highwater-test-$RANDOM$RANDOM
 
 # Starts the engine, and loads the image of the release.
 start_engine() {
-    local folder program
+    local program
     for program in docker dockerd containerd runc iptables; do
         command -v $program > /dev/null || die "$program is missing: Debian has it with docker.io"
     done
     # Where the engine writes without being told. The kernel's settings stay as they are, except for this network.
-    for folder in etc opt var/lib; do
-        mkdir -p "$work/layers/$folder"/{upper,work}
-        mount -t overlay -o "lowerdir=/$folder,upperdir=$work/layers/$folder/upper,workdir=$work/layers/$folder/work" overlay /$folder
-    done
+    keep_changes_in_memory etc opt var/lib
     mount --bind -o ro /proc/sys/kernel /proc/sys/kernel
     echo 20000 32767 > /proc/sys/net/ipv4/ip_local_port_range
     echo '{}' > "$work/daemon.json"
@@ -42,6 +39,8 @@ stop_engine() {
 remove_containers() { docker ps -aq | xargs -r docker rm -fv > /dev/null; }
 
 state_of() { docker inspect -f "{{.State.$2}}" "$1"; } # CONTAINER FIELD
+
+stops_cleanly() { docker stop -t 120 "$1" && [ "$(state_of "$1" ExitCode)" = 0 ]; } # CONTAINER
 
 has_logged() { docker logs "$1" 2>&1 | grep -F -- "$2" > /dev/null; } # CONTAINER TEXT
 has_logged_or_ended() { has_logged "$@" || [ "$(state_of "$1" Running)" = false ]; }

@@ -19,8 +19,8 @@ image:
   pullPolicy: IfNotPresent
   pullSecrets: []
 
-# Lines of server.properties. They override those of the chart, but cannot set ids, roles, listeners or directories.
-# Passwords belong in env.
+# Lines of server.properties. They override those of the chart, but cannot set ids, roles, listeners, directories or the
+# address of HTTP. Passwords belong in env.
 settings: {}
 # More variables of the container, such as KAFKA_OPTS.
 env: []

@@ -37,7 +37,7 @@ record Installation(Path home) {
         return Script.start(home, all, command);
     }
 
-    /** Starts a real broker by the entry script; with {@code -Dhighwater.image=ROOTFS}, in that root file system. */
+    /** Starts a real broker by the entry script; with {@code -Dhighwater.image=NAME}, in Docker. */
     Script startBroker(List<String> variables) throws IOException {
         List<String> all = new ArrayList<>(variables);
         all.addAll(List.of(
@@ -55,8 +55,7 @@ record Installation(Path home) {
                 .process()
                 .onExit()
                 .join();
-        List<Object> command = new ArrayList<>(
-                List.of(Script.ROOT.resolve("packaging/image/container"), "run", "-n", "-v", home + ":/mnt"));
+        List<Object> command = new ArrayList<>(List.of("docker", "run", "--network", "host", "-v", home + ":/mnt"));
         all.forEach(variable -> command.addAll(List.of("-e", variable)));
         command.add(IMAGE);
         return Script.start(home, List.of(), command.toArray());
