@@ -8,6 +8,7 @@
 x-java: &java
   image: eclipse-temurin:17-jre
   working_dir: /tmp
+  stop_grace_period: 60s
 
 # The jars are in lib in the archive, and in console/target/dist/lib in a clone.
 x-jars: &jars ..:/opt/highwater:ro
@@ -31,6 +32,7 @@ x-broker: &broker
       controller.listener.names=CONTROLLER
       log.dirs=/var/lib/highwater
       highwater.http.host=0.0.0.0
+      initial.broker.registration.timeout.ms=2147483647
       group.initial.rebalance.delay.ms=0
       group.streams.initial.rebalance.delay.ms=0
       default.replication.factor=3
