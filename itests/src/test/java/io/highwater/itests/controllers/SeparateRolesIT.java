@@ -86,7 +86,7 @@ class SeparateRolesIT {
         broker(2, ports.get(4), controllers);
         String servers = "127.0.0.1:" + ports.get(3) + ",127.0.0.1:" + ports.get(4);
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", servers))) {
-            // By hand first: the leader refuses a change while another is uncommitted, and only a joining node asks again.
+            // By hand first: the leader refuses a change while that of the joining node is uncommitted.
             admin.addRaftVoter(
                             11,
                             caughtUpObserver(admin, 11).replicaDirectoryId(),
