@@ -34,7 +34,7 @@ check_overridden_settings() {
     local variable host
     check "what the chart's variables would override is refused" refuses_what_it_overrides
     refuses 'with the value clusterId' 'settings: {highwater.cluster.id: a}'
-    for variable in KAFKA_{HIGHWATER_,KRAFT_,}CLUSTER_ID KAFKA_BROKER_ID; do
+    for variable in KAFKA_{,CFG_}{{HIGHWATER_,KRAFT_,}CLUSTER_ID,BROKER_ID}; do
         refuses 'only the chart can set' "env: [{name: $variable, value: a}]"
     done
     for host in 127.0.0.1 localhost '[::1]'; do

@@ -15,9 +15,11 @@ isolate() { # MAX_SECONDS FOLDER
     [ -f "${2:-}/SHA256SUMS" ] || usage
     release=$(readlink -f "$2")
     if [ $$ != 1 ]; then
-        exec timeout --foreground -s KILL "$1" unshare --net --mount --uts --ipc --pid --fork --kill-child --mount-proc \
+        exec timeout --foreground -s KILL $(($1 + 60)) unshare --net --mount --uts --ipc --pid --fork --kill-child --mount-proc \
             "$(readlink -f "$0")" "$release" "${@:3}"
     fi
+    { sleep "$1"; echo "FAILED  no end after $1 s"; kill 1; } >&2 & # before the outer limit, so that a trap can clean up
+    disown
     version=$("$tests/../version")
     ip link set lo up
     mount -t tmpfs -o mode=755 work /run

@@ -15,15 +15,16 @@ start_kubernetes() {
     done
     chart=$release/highwater-chart-$version.tgz
     disk=$(mktemp -d)
+    make_cgroups
     trap stop_kubernetes EXIT
     mkdir -p kubernetes
     protect_machine
-    make_cgroups
     make_network
     start_api_server
     check 'containerd takes the image' start_containerd
     check 'the API server starts' await kubectl get --raw /readyz
     check 'Kubernetes starts' start_machine
+    daemon statuses kubectl get pods -l app.kubernetes.io/name=highwater --watch -o json
 }
 
 # The cgroups and the volumes would outlast the namespaces.
@@ -241,9 +242,21 @@ small=(--set 'minReadySeconds=0,resources.requests.cpu=100m,resources.requests.m
 is_rolled_out() { kubectl rollout status "statefulset/$1" --timeout 10m; } # RELEASE
 pods_of() { kubectl get pods -l "app.kubernetes.io/name=highwater,app.kubernetes.io/instance=$1" "${@:2}"; } # RELEASE OPTION...
 has_no_pods() { [ "$(pods_of "$1" -o json | jq '.items | length')" = 0 ]; } # RELEASE
-has_not_restarted() { pods_of "$1" -o json | jq -e '[.items[].status.containerStatuses[].restartCount] | max == 0'; } # RELEASE
 uninstall() { helm uninstall "$1" && await has_no_pods "$1"; } # RELEASE
 pod_says() { await prints "$2" kubectl logs "$1"; } # POD TEXT
+
+# Keeps the log in the file POD.said, also after the pod has gone.
+follow() { # POD
+    kubectl logs --follow "$1" > "$1.said" &
+    await test -s "$1.said"
+}
+
+# Of all nodes so far, none has been restarted or has ended with an error, and at least one has been seen to end.
+all_have_ended_well() {
+    jq -sce '[.[] | .metadata.name as $pod | .status.containerStatuses[]? | select(.restartCount > 0 or .state.terminated)
+        | {$pod, restartCount, exitCode: .state.terminated.exitCode}] | unique
+        | ., (length > 0 and all(.restartCount == 0 and .exitCode == 0))' kubernetes/statuses.out
+}
 
 # Makes the claim `backups`, and prints the values that mount it.
 claim_for_backups() {

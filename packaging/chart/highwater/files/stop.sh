@@ -5,10 +5,12 @@ pod=${HOSTNAME%%.*}
 # Kubernetes drops what a hook prints, but keeps the output of the first process.
 if [ -w /proc/1/fd/1 ]; then exec > /proc/1/fd/1 2>&1; fi
 
-# As after helm uninstall. The second name shows that the name server answers at all.
+# As after helm uninstall. A lost answer looks the same, so the name must fail five times while another one resolves.
 is_service_gone() {
-    ! getent hosts "$DOMAIN." > /dev/null && getent hosts "kubernetes.default.svc.${DOMAIN#*.*.svc.}." > /dev/null
-}
+    for _ in 1 2 3 4 5; do
+        ! getent hosts "$DOMAIN." && getent hosts "kubernetes.default.svc.${DOMAIN#*.*.svc.}." && sleep 0.5 || return
+    done
+} > /dev/null
 
 # The node's options for Java, such as its heap and its JMX port, are not for a second process.
 env -i PATH="$PATH" JAVA_HOME="${JAVA_HOME:-}" HIGHWATER_HEAP=128m \

@@ -44,8 +44,10 @@
 {{- fail (printf "only the chart can set %s: %s" $name $reason) }}
 {{- end }}
 {{- end }}
-{{- if hasKey $variables "KAFKA_BROKER_ID" }}
-{{- fail "only the chart can set broker.id: it differs from pod to pod" }}
+{{- range list "BROKER_ID" "CFG_BROKER_ID" "CFG_CLUSTER_ID" "CFG_KRAFT_CLUSTER_ID" "CFG_HIGHWATER_CLUSTER_ID" }}
+{{- if hasKey $variables (print "KAFKA_" .) }}
+{{- fail (printf "only the chart can set the ids: remove the variable KAFKA_%s" .) }}
+{{- end }}
 {{- end }}
 {{- range list "access.key.id" "secret.access.key" }}
 {{- if and ($.Values.backup).secretName (hasKey $settings (print "highwater.backup.config.storage.aws." .)) }}
