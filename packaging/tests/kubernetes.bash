@@ -245,6 +245,19 @@ has_no_pods() { [ "$(pods_of "$1" -o json | jq '.items | length')" = 0 ]; } # RE
 uninstall() { helm uninstall "$1" && await has_no_pods "$1"; } # RELEASE
 pod_says() { await prints "$2" kubectl logs "$1"; } # POD TEXT
 
+# Until both name servers have the pods' present addresses, a tool with a short time limit can fail.
+names_are_current() { # RELEASE
+    local server pod address
+    while read -r pod address; do
+        for server in "${name_servers[@]}"; do
+            echo "nameserver $server" > kubernetes/one-server
+            prints "$address " unshare --mount sh -c 'mount --bind kubernetes/one-server /etc/resolv.conf && exec "$@"' sh \
+                getent ahostsv4 "$pod.$1.default.svc.cluster.local" || return
+        done
+    done <<< "$(pods_of "$1" -o json | jq -r '.items[] | "\(.metadata.name) \(.status.podIP)"')"
+}
+is_reachable() { is_rolled_out "$1" && await names_are_current "$1"; } # RELEASE
+
 # Keeps the log in the file POD.said, also after the pod has gone.
 follow() { # POD
     kubectl logs --follow "$1" > "$1.said" &
