@@ -282,7 +282,7 @@ claim_for_backups() {
 # Runs the command of the manual's page on Kubernetes that begins with these words.
 as_in_manual() { # WORDS
     local command
-    command=$(sed -e :a -e '/\\$/{N;s/\\\n//;ba' -e '}' "$tests/../../docs/start/kubernetes.md" | grep -m 1 "^$1") || return
+    command=$(grep -m 1 "^$1" <(sed -e :a -e '/\\$/{N;s/\\\n//;ba' -e '}' "$tests/../../docs/start/kubernetes.md")) || return
     echo "$command"
     bash -ec "$command"
 }

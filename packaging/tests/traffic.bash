@@ -57,7 +57,7 @@ begin_step() { echo "$(now) $1" >> steps; } # NAME
 # Ends the traffic, adds the acknowledged values to the file `acknowledged`, and the waits of the steps to `waits`.
 stop_traffic() {
     flows && kubectl exec producer -- bash -c 'kill 1' && await prints shutdown_complete kubectl logs producer --tail 5 || return
-    ! kubectl logs producer | grep -m 3 producer_send_error || return
+    kubectl logs producer > producer.out && ! grep -m 3 producer_send_error producer.out || return
     acknowledgements | tee written >> acknowledged
     await has_read_all_written || return
     readings | awk 'FILENAME == "steps" { begin[++steps] = $1; $1 = ""; name[steps] = $0; next }
@@ -73,7 +73,7 @@ stop_traffic() {
     rm steps
     kubectl delete pod producer consumer
 }
-has_read_all_written() { ! comm -23 <(cut -d ' ' -f 1 written | sort) <(readings | cut -d ' ' -f 1 | sort -u) | grep -m 3 .; }
+has_read_all_written() { ! comm -23 <(cut -d ' ' -f 1 written | sort) <(readings | cut -d ' ' -f 1 | sort -u) | grep .; }
 
 print_waits() {
     printf '%s\n' 'The longest waits in seconds, from the sending of a record:' '  write    read  records  read again  step'
