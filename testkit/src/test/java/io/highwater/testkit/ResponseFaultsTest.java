@@ -134,7 +134,8 @@ class ResponseFaultsTest {
         int leader = cluster.leaderOf(ORDERS, 0).id();
         cluster.cut(leader % 3 + 1, leader);
         Fault delay = cluster.requests("PRODUCE").delayResponse(FOREVER);
-        try (KafkaProducer<String, String> producer = TestClients.producer(cluster, Map.of())) {
+        // The cut may separate a broker from the controller, and then it has no id for an idempotent producer.
+        try (var producer = TestClients.producer(cluster, Map.of("enable.idempotence", false))) {
             Future<RecordMetadata> sent = producer.send(BOOK);
             Await.until(() -> delay.hits() > 0, Await.TIMEOUT, cluster::describeLastEvents);
 
