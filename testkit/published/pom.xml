@@ -113,10 +113,11 @@
             <configuration>
               <sourcepath>${published.sources}</sourcepath>
               <sourceFileExcludes>
-                <!-- Public for the project's own tests, for Spring's brokers, and for Logback. -->
+                <!-- Public for the project's own tests, for Spring's brokers, for Logback, and for Kafka's codec. -->
                 <exclude>**/FailOnStalls.java</exclude>
                 <exclude>**/SpringBrokerCalls.java</exclude>
                 <exclude>**/TestLogging.java</exclude>
+                <exclude>**/zstd/*.java</exclude>
               </sourceFileExcludes>
               <doclint>none</doclint>
               <quiet>true</quiet>
@@ -150,6 +151,8 @@
                   <!-- Their native code only works with classes of the original names. Every kafka-clients brings them. -->
                   <exclude>com.github.luben:zstd-jni</exclude>
                   <exclude>org.xerial.snappy:snappy-java</exclude>
+                  <!-- Only for compilers. -->
+                  <exclude>com.google.errorprone:*</exclude>
                   <!-- Java NIO instead: since Java 24, loading a native library prints a warning. -->
                   <exclude>io.netty:netty-transport-*-epoll</exclude>
                   <!-- Only for brokers that send metrics to OpenTelemetry, or answer Prometheus in its binary format. -->
@@ -161,7 +164,40 @@
                 </excludes>
               </artifactSet>
               <relocations>
-                <relocation><pattern>org.apache.kafka</pattern><shadedPattern>${shaded}.org.apache.kafka</shadedPattern></relocation>
+                <!-- The excluded names are system properties that users set for a broker. Those of Netty are renamed,
+                     because users set them for their application's Netty, and Vert.x would change them. -->
+                <relocation>
+                  <pattern>org.apache.kafka</pattern>
+                  <shadedPattern>${shaded}.org.apache.kafka</shadedPattern>
+                  <excludes>
+                    <exclude>org.apache.kafka.allowed.login.modules</exclude>
+                    <exclude>org.apache.kafka.disallowed.login.modules</exclude>
+                    <exclude>org.apache.kafka.automatic.config.providers</exclude>
+                    <exclude>org.apache.kafka.sasl.oauthbearer.allowed.files</exclude>
+                    <exclude>org.apache.kafka.sasl.oauthbearer.allowed.urls</exclude>
+                  </excludes>
+                </relocation>
+                <relocation>
+                  <pattern>org.jose4j</pattern>
+                  <shadedPattern>${shaded}.org.jose4j</shadedPattern>
+                  <excludes>
+                    <exclude>org.jose4j.json.internal.MaxLengthForBigInteger</exclude>
+                    <exclude>org.jose4j.jws.default-allow-none</exclude>
+                    <exclude>org.jose4j.jws.getPayload-skip-verify</exclude>
+                    <exclude>org.jose4j.jws.use-legacy-rsapss-alg-names</exclude>
+                    <exclude>org.jose4j.zip.decompress-max-bytes</exclude>
+                  </excludes>
+                </relocation>
+                <!-- See the package io.highwater.testkit.zstd. -->
+                <relocation>
+                  <pattern>com.github.luben.zstd</pattern>
+                  <shadedPattern>io.highwater.testkit.zstd</shadedPattern>
+                  <includes>
+                    <include>com.github.luben.zstd.*BufferPool</include>
+                    <include>com.github.luben.zstd.*StreamNoFinalizer</include>
+                  </includes>
+                </relocation>
+                <relocation><pattern>META-INF/vertx/vertx-version</pattern><shadedPattern>META-INF/highwater/vertx-version</shadedPattern></relocation>
                 <relocation><pattern>net.jpountz</pattern><shadedPattern>${shaded}.net.jpountz</shadedPattern></relocation>
                 <relocation><pattern>io.netty</pattern><shadedPattern>${shaded}.io.netty</shadedPattern></relocation>
                 <relocation><pattern>io.vertx</pattern><shadedPattern>${shaded}.io.vertx</shadedPattern></relocation>
@@ -176,7 +212,6 @@
                 <relocation><pattern>com.google.re2j</pattern><shadedPattern>${shaded}.com.google.re2j</shadedPattern></relocation>
                 <relocation><pattern>com.yammer.metrics</pattern><shadedPattern>${shaded}.com.yammer.metrics</shadedPattern></relocation>
                 <relocation><pattern>joptsimple</pattern><shadedPattern>${shaded}.joptsimple</shadedPattern></relocation>
-                <relocation><pattern>org.jose4j</pattern><shadedPattern>${shaded}.org.jose4j</shadedPattern></relocation>
                 <relocation><pattern>org.jspecify</pattern><shadedPattern>${shaded}.org.jspecify</shadedPattern></relocation>
                 <relocation><pattern>org.pcollections</pattern><shadedPattern>${shaded}.org.pcollections</shadedPattern></relocation>
               </relocations>
@@ -194,6 +229,7 @@
                     <exclude>LICENSE</exclude>
                     <exclude>NOTICE</exclude>
                     <exclude>META-INF/io.netty.versions.properties</exclude>
+                    <exclude>META-INF/micrometer-*.properties</exclude>
                     <exclude>META-INF/*.kotlin_module</exclude>
                     <!-- For containers and tools of the application under test, which must not find the brokers' Logback and Netty. -->
                     <exclude>META-INF/services/jakarta.servlet.*</exclude>

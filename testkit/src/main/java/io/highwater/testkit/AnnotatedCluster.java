@@ -1,28 +1,42 @@
 package io.highwater.testkit;
 
+import java.lang.reflect.AnnotatedElement;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
+import org.junit.platform.commons.support.AnnotationSupport;
 
 /** Makes a builder of a {@link HighwaterCluster}. */
 final class AnnotatedCluster {
     private static final String PARTITIONS = "num.partitions";
-    private static final Pattern PROVIDER = Pattern.compile("\\s*config\\.providers\\.([^=]+)\\.class");
+    private static final Pattern PROVIDER = Pattern.compile("config\\.providers\\.([^=\\s]+)\\.class");
+    private static final Pattern LISTENERS = Pattern.compile("(?m)^\\s*listeners[\\s:=]");
 
     private AnnotatedCluster() {}
+
+    /** That of a class or method. */
+    static Optional<HighwaterCluster> find(AnnotatedElement element) {
+        return AnnotationSupport.findAnnotation(element, HighwaterCluster.class)
+                .map(found -> SpringSupport.PRESENT
+                        .map(spring -> spring.merged(element, found))
+                        .orElse(found));
+    }
 
     /** Whether a test may know the address of its cluster without asking for it. */
     static boolean isFoundWithoutParameter(HighwaterCluster wanted) {
         return wanted.ports().length > 0
-                || !wanted.bootstrapServersProperty().isEmpty()
-                || Arrays.stream(wanted.config()).anyMatch(setting -> setting.matches("(?s)\\s*listeners\\s*=.*"));
+                || !wanted.configLocation().isEmpty()
+                || !AddressProperties.namesFor(wanted).isEmpty()
+                || Arrays.stream(wanted.config()).anyMatch(LISTENERS.asPredicate());
     }
 
     /** Whether the cluster can only start with the properties of an application. */
     static boolean hasPlaceholders(HighwaterCluster wanted) {
-        return Arrays.stream(wanted.topics()).anyMatch(topic -> topic.contains("${"))
+        return !wanted.configLocation().isEmpty()
+                || Arrays.stream(wanted.topics()).anyMatch(topic -> topic.contains("${"))
                 || Arrays.stream(wanted.config()).anyMatch(setting -> hasPlaceholder(setting, wanted));
     }
 
@@ -30,9 +44,8 @@ final class AnnotatedCluster {
     private static boolean hasPlaceholder(String setting, HighwaterCluster wanted) {
         return setting.contains("${")
                 && Arrays.stream(wanted.config())
-                        .map(PROVIDER::matcher)
-                        .noneMatch(
-                                provider -> provider.lookingAt() && setting.contains("${" + provider.group(1) + ":"));
+                        .flatMap(text -> PROVIDER.matcher(text).results())
+                        .noneMatch(provider -> setting.contains("${" + provider.group(1) + ":"));
     }
 
     static HighwaterTestCluster.Builder builder(HighwaterCluster wanted) {
@@ -49,18 +62,12 @@ final class AnnotatedCluster {
         if (wanted.partitions() > 0) {
             settings.put(PARTITIONS, Integer.toString(wanted.partitions()));
         }
+        if (!wanted.configLocation().isEmpty()) {
+            SettingTexts.read(inSetting.apply(wanted.configLocation()))
+                    .forEach((name, value) -> settings.put(name, inSetting.apply(value)));
+        }
         for (String given : wanted.config()) {
-            String setting = hasPlaceholder(given, wanted) ? inSetting.apply(given) : given;
-            if (setting.isBlank()) {
-                continue;
-            }
-            int equals = setting.indexOf('=');
-            if (equals < 1) {
-                throw new IllegalArgumentException("a setting must be name=value, not '" + setting + "'");
-            }
-            settings.put(
-                    setting.substring(0, equals).strip(),
-                    setting.substring(equals + 1).stripLeading());
+            settings.putAll(SettingTexts.parse(hasPlaceholder(given, wanted) ? inSetting.apply(given) : given));
         }
         HighwaterTestCluster.Builder builder =
                 HighwaterTestCluster.builder().brokers(wanted.brokers()).ports(wanted.ports());

@@ -29,6 +29,11 @@ final class BrokerSocket implements AutoCloseable {
     }
 
     AbstractResponse ask(ApiMessage body, int version) throws IOException {
+        return receive(send(body, version));
+    }
+
+    /** Does not wait for the response. */
+    RequestHeader send(ApiMessage body, int version) throws IOException {
         var header = new RequestHeader(ApiKeys.forId(body.apiKey()), (short) version, clientId, 1);
         ByteBuffer bytes = RequestUtils.serialize(header.data(), header.headerVersion(), body, (short) version);
         socket.getOutputStream()
@@ -36,6 +41,11 @@ final class BrokerSocket implements AutoCloseable {
                         .putInt(bytes.remaining())
                         .put(bytes)
                         .array());
+        return header;
+    }
+
+    /** The response to the oldest request that has none. */
+    AbstractResponse receive(RequestHeader header) throws IOException {
         var in = new DataInputStream(socket.getInputStream());
         byte[] response = new byte[in.readInt()];
         in.readFully(response);

@@ -24,7 +24,8 @@ final class ChildCommand {
             "-Dfile.encoding=UTF-8");
 
     /** System properties of the test that also concern its brokers. */
-    private static final Pattern PASSED_ON = Pattern.compile("highwater[.]|(java|jdk)[.]net[.]|org[.]xerial|Zstd");
+    private static final Pattern PASSED_ON =
+            Pattern.compile("highwater[.]|org[.]apache[.]kafka[.]|(java|jdk)[.]net[.]|org[.]xerial|Zstd");
 
     /** Their agents and ports are meant for the test. */
     private static final List<String> NOT_INHERITED = List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");

@@ -70,13 +70,21 @@ final class ChildJvm {
         }
     }
 
+    private void onWords(List<String> words) {
+        if (words.get(0).equals(ChildMain.HEARTBEATS)) {
+            JavaHeartbeats.send(words.get(1));
+        } else {
+            response.complete(words);
+        }
+    }
+
     private void readOutput() {
         try (BufferedReader output = process.inputReader(StandardCharsets.UTF_8)) {
             for (String line = output.readLine(); line != null; line = output.readLine()) {
                 if (line.indexOf(ChildLines.MARK) < 0) {
                     System.err.println(line);
                 } else {
-                    response.complete(ChildLines.words(line));
+                    onWords(ChildLines.words(line));
                 }
             }
         } catch (IOException killed) {

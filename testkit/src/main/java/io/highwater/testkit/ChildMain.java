@@ -29,6 +29,10 @@ final class ChildMain {
     static final String STOP = "stop";
     static final String CLOSE = "close";
     static final String DONE = "done";
+
+    /** No response: the child asks its parent for {@link JavaHeartbeats}. */
+    static final String HEARTBEATS = "heartbeats";
+
     private static final String REFUSED = "refused";
 
     /** For ending the clusters, so that their files can be deleted. */
@@ -43,6 +47,7 @@ final class ChildMain {
     /** The argument is its own temporary directory, which it deletes. */
     public static void main(String[] arguments) throws IOException {
         FirstStart.prepareInChild();
+        JavaHeartbeats.forwardTo(group -> send(ChildLines.of(HEARTBEATS, List.of(group))));
         ChildMain child = new ChildMain();
         child.worker.execute(ChildMain::initialiseLibraries);
         Runtime.getRuntime().addShutdownHook(Threads.create("highwater-end", () -> child.end(Path.of(arguments[0]))));
@@ -70,7 +75,11 @@ final class ChildMain {
         } catch (RuntimeException | Error e) {
             response = ChildLines.of(REFUSED, List.of(Utils.stackTrace(e)));
         }
-        System.err.writeBytes(response); // the stream of the log, so that their lines do not mix
+        send(response);
+    }
+
+    private static void send(byte[] line) {
+        System.err.writeBytes(line); // the stream of the log, so that their lines do not mix
         System.err.flush();
     }
 

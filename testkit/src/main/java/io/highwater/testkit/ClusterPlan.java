@@ -13,6 +13,7 @@ record ClusterPlan(List<String> words) {
     private static final String BROKERS = "brokers";
     private static final String TOPIC = "topic";
     private static final String SETTING = "setting";
+    private static final String KAFKA_3 = "kafka-3";
     private static final int WORDS_OF_CALL = 3;
 
     ClusterPlan() {
@@ -21,6 +22,10 @@ record ClusterPlan(List<String> words) {
 
     ClusterPlan brokers(int count, int firstId) {
         return add(BROKERS, count, firstId);
+    }
+
+    ClusterPlan topicsAsInKafka3() {
+        return add(KAFKA_3, "", "");
     }
 
     ClusterPlan topic(String name, int partitions) {
@@ -49,7 +54,13 @@ record ClusterPlan(List<String> words) {
             String first = call.get(1);
             String second = call.get(2);
             switch (call.get(0)) {
-                case BROKERS -> builder.brokers(Integer.parseInt(first)).firstId(Integer.parseInt(second));
+                case BROKERS -> {
+                    builder.brokers(Integer.parseInt(first)).firstId(Integer.parseInt(second));
+                    if (Integer.parseInt(first) > 1) {
+                        builder.separateController(); // Spring's controllers and ZooKeeper outlive their brokers too
+                    }
+                }
+                case KAFKA_3 -> builder.topicsAsInKafka3();
                 case TOPIC -> builder.topic(first, Integer.parseInt(second));
                 case SETTING -> builder.config(first, second);
                 default -> builder.config(Integer.parseInt(call.get(0)), first, second);

@@ -127,7 +127,7 @@ final class EndedMembers {
     }
 
     /** LeaveGroup also removes static members, and both kinds of members of a consumer group. */
-    private static ApiMessage leave(GroupType type, Member member) {
+    static ApiMessage leave(GroupType type, Member member) {
         return switch (type) {
             case SHARE ->
                 new ShareGroupHeartbeatRequestData()

@@ -34,8 +34,14 @@ public @interface HighwaterCluster {
     /** Number of brokers. */
     int brokers() default 1;
 
-    /** Settings of every broker, each as {@code name=value}. In a Spring test, they may have placeholders. */
+    /**
+     * Settings of every broker, each as {@code name=value}, or as lines of a properties file. In a Spring test, they may
+     * have placeholders.
+     */
     String[] config() default {};
+
+    /** A properties file with more settings, as {@code classpath:NAME} or {@code file:PATH}. {@link #config} wins. */
+    String configLocation() default "";
 
     /**
      * Topics that exist from the start, with a replica on each broker. {@link HighwaterTestCluster#reset} keeps them. In
@@ -53,8 +59,8 @@ public @interface HighwaterCluster {
     int[] ports() default {};
 
     /**
-     * Only for Spring tests: a property that gets the addresses, beside {@code spring.kafka.bootstrap-servers} and
-     * {@code spring.embedded.kafka.brokers}.
+     * A property that gets the addresses, beside {@code spring.kafka.bootstrap-servers} and
+     * {@code spring.embedded.kafka.brokers}. It is also a system property, unless tests run in parallel.
      */
     String bootstrapServersProperty() default "";
 }

@@ -1,8 +1,11 @@
 package io.highwater.testkit;
 
+import java.lang.reflect.Constructor;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.extension.AfterAllCallback;
+import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
@@ -19,7 +22,12 @@ import org.junit.platform.commons.support.AnnotationSupport;
  * class or method, so that JUnit closes it after that. If a test fails, prints the last events of its cluster.
  */
 final class HighwaterExtension
-        implements ParameterResolver, BeforeAllCallback, BeforeEachCallback, AfterTestExecutionCallback {
+        implements ParameterResolver,
+                BeforeAllCallback,
+                BeforeEachCallback,
+                AfterTestExecutionCallback,
+                AfterEachCallback,
+                AfterAllCallback {
     private static final ExtensionContext.Namespace OURS = ExtensionContext.Namespace.create(HighwaterExtension.class);
 
     private static final String SPRING = "org.springframework.test.context.junit.jupiter.SpringExtension";
@@ -29,30 +37,58 @@ final class HighwaterExtension
     public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
         Class<?> type = parameter.getParameter().getType();
         return (type == HighwaterTestCluster.class && !isAutowired(parameter))
-                || (type == String.class && parameter.isAnnotated(BootstrapServers.class));
+                || (type == String.class && parameter.isAnnotated(BootstrapServers.class))
+                || asksForSpringsBroker(parameter, context);
     }
 
     @Override
     public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
         HighwaterTestCluster cluster = cluster(context);
-        return parameter.getParameter().getType() == String.class ? cluster.bootstrapServers() : cluster;
+        Class<?> type = parameter.getParameter().getType();
+        if (type == String.class) {
+            return cluster.bootstrapServers();
+        }
+        return type.isInstance(cluster)
+                ? cluster
+                : SpringSupport.PRESENT.orElseThrow().asEmbeddedBroker(cluster);
+    }
+
+    /** Not where Spring may offer that parameter too: to the constructor of its test, or for its own annotation. */
+    private static boolean asksForSpringsBroker(ParameterContext parameter, ExtensionContext context) {
+        return parameter.getParameter().getType().getName().equals(SpringSupport.EMBEDDED_BROKER)
+                && SpringSupport.hasEmbeddedKafka()
+                && !isAutowired(parameter)
+                && !(parameter.getDeclaringExecutable() instanceof Constructor<?> && isOfSpring(context))
+                && Arrays.stream(context.getRequiredTestClass().getAnnotations())
+                        .noneMatch(each -> each.annotationType().getSimpleName().equals("EmbeddedKafka"));
     }
 
     /** Spring may not have seen the class yet, and then starts the cluster itself. */
     @Override
     public void beforeAll(ExtensionContext context) {
-        boolean isOfSpring =
-                AnnotationSupport.findRepeatableAnnotations(context.getElement(), ExtendWith.class).stream()
-                        .flatMap(extensions -> Arrays.stream(extensions.value()))
-                        .anyMatch(extension -> extension.getName().equals(SPRING));
-        if (!isOfSpring && annotation(context).isPresent()) {
+        noteParallelTests(context);
+        if (!isOfSpring(context) && annotation(context).isPresent()) {
             beforeEach(context);
+        }
+    }
+
+    private static boolean isOfSpring(ExtensionContext context) {
+        return AnnotationSupport.findRepeatableAnnotations(context.getTestClass(), ExtendWith.class).stream()
+                .flatMap(extensions -> Arrays.stream(extensions.value()))
+                .anyMatch(extension -> extension.getName().equals(SPRING));
+    }
+
+    private static void noteParallelTests(ExtensionContext context) {
+        if (context.getConfigurationParameter("junit.jupiter.execution.parallel.enabled", Boolean::parseBoolean)
+                .orElse(false)) {
+            AddressProperties.onParallelTests();
         }
     }
 
     /** A test that knows the address needs no parameter. */
     @Override
     public void beforeEach(ExtensionContext context) {
+        noteParallelTests(context);
         if (withAnnotation(context)
                 .flatMap(HighwaterExtension::annotation)
                 .filter(AnnotatedCluster::isFoundWithoutParameter)
@@ -68,6 +104,18 @@ final class HighwaterExtension
                     .flatMap(at -> running(at, context))
                     .ifPresent(cluster -> System.err.println(cluster.describeLastEvents()));
         }
+    }
+
+    @Override
+    public void afterEach(ExtensionContext context) {
+        if (annotation(context).isPresent()) {
+            AddressProperties.restore();
+        }
+    }
+
+    @Override
+    public void afterAll(ExtensionContext context) {
+        AddressProperties.restore();
     }
 
     /** Then Spring gives it, and JUnit refuses a parameter that two extensions offer. */
@@ -88,15 +136,14 @@ final class HighwaterExtension
         ExtensionContext at = withAnnotation(context)
                 .orElseThrow(() -> new ParameterResolutionException(
                         "neither the test nor its class has the annotation @HighwaterCluster"));
-        Optional<HighwaterTestCluster> ofApplication = ofApplication(at, context);
-        if (ofApplication.isPresent()) {
-            return ofApplication.get();
-        }
         HighwaterCluster wanted = annotation(at).orElseThrow();
         // A store also searches its parents. The id in the key prevents that a method gets the cluster of its class.
-        return at.getStore(OURS)
-                .getOrComputeIfAbsent(at.getUniqueId(), key -> new Running(wanted), Running.class)
-                .cluster;
+        HighwaterTestCluster cluster = ofApplication(at, context)
+                .orElseGet(() -> at.getStore(OURS)
+                        .getOrComputeIfAbsent(at.getUniqueId(), key -> new Running(wanted), Running.class)
+                        .cluster);
+        AddressProperties.set(wanted, cluster.bootstrapServers());
+        return cluster;
     }
 
     /** The test, or the nearest class around it, that has the annotation. */
@@ -109,7 +156,7 @@ final class HighwaterExtension
     }
 
     private static Optional<HighwaterCluster> annotation(ExtensionContext at) {
-        return AnnotationSupport.findAnnotation(at.getElement(), HighwaterCluster.class);
+        return at.getElement().flatMap(AnnotatedCluster::find);
     }
 
     /** A nested test may have another application than the annotated class around it. */
@@ -125,9 +172,9 @@ final class HighwaterExtension
         private final HighwaterTestCluster cluster;
 
         Running(HighwaterCluster wanted) {
-            if (!wanted.bootstrapServersProperty().isEmpty()) {
-                throw new IllegalArgumentException("bootstrapServersProperty only works on the class of a Spring test;"
-                        + " other tests take a parameter with @BootstrapServers");
+            if (!wanted.bootstrapServersProperty().isEmpty() && !AddressProperties.canBeSet()) {
+                throw new IllegalArgumentException("bootstrapServersProperty would set a system property, but the tests"
+                        + " run in parallel; take a parameter with @BootstrapServers");
             }
             cluster = AnnotatedCluster.builder(wanted).start();
         }

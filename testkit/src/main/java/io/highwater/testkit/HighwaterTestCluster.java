@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
@@ -57,7 +58,7 @@ public final class HighwaterTestCluster implements AutoCloseable {
     private final boolean ownsDirectory;
     private final List<TestBroker> brokers = new CopyOnWriteArrayList<>();
     private final ConnectedClients connected = new ConnectedClients(() -> ClusterInspection.newestImage(brokers));
-    private final TestNetwork network = new TestNetwork(connected);
+    private final TestNetwork network;
     private final Events events = new Events();
     private final OwnClients own = new OwnClients(this::innerServers);
     private final TestTopics topics = new TestTopics(this, own, connected);
@@ -78,7 +79,11 @@ public final class HighwaterTestCluster implements AutoCloseable {
     /** Number of snapshots so far. */
     private int snapshots;
 
+    /** Null if the brokers are the controllers. */
+    private @Nullable TestBroker separateController;
+
     private HighwaterTestCluster(Builder builder) {
+        this.network = new TestNetwork(connected, builder.isKafka3);
         this.declared = builder.declaredTopics();
         this.ownsDirectory = builder.directory == null;
         this.directory = builder.directory == null ? Directories.temporary() : builder.directory;
@@ -94,10 +99,18 @@ public final class HighwaterTestCluster implements AutoCloseable {
             for (int id = 1; id <= builder.brokers; id++) {
                 Map<String, String> settings = new HashMap<>(common);
                 settings.putAll(builder.settingsOfBroker.getOrDefault(id, Map.of()));
+                if (builder.hasSeparateController) {
+                    settings.put("process.roles", "broker");
+                }
                 brokers.add(newBroker(settings, id <= builder.ports.size() ? builder.ports.get(id - 1) : 0));
             }
             String clusterId = ClusterId.of(brokers);
-            brokers.forEach(broker -> broker.configure(TestSettings.own(broker, brokers, clusterId)));
+            builder.onAddresses.accept(bootstrapServers());
+            if (builder.hasSeparateController) {
+                startController(clusterId);
+            } else {
+                brokers.forEach(broker -> broker.configure(TestSettings.own(broker, brokers, clusterId)));
+            }
             if (!builder.advertised.isEmpty()) {
                 advertise(builder.advertised);
             }
@@ -112,6 +125,15 @@ public final class HighwaterTestCluster implements AutoCloseable {
             close();
             throw e;
         }
+    }
+
+    private void startController(String clusterId) {
+        TestBroker controller = newBroker(TestSettings.ofController(common), 0);
+        separateController = controller;
+        List<TestBroker> voters = List.of(controller);
+        controller.configure(TestSettings.ofAdded(controller, voters, clusterId));
+        brokers.forEach(broker -> broker.configure(TestSettings.ofAdded(broker, voters, clusterId)));
+        controller.start();
     }
 
     private TestBroker newBroker(Map<String, String> settings, int port) {
@@ -636,6 +658,10 @@ public final class HighwaterTestCluster implements AutoCloseable {
         endFaults();
         BrokersInParallel.end(brokers, ownsDirectory);
         brokers.forEach(TestBroker::close);
+        if (separateController != null) {
+            separateController.kill();
+            separateController.close();
+        }
         network.close();
         if (ownsDirectory) {
             Directories.delete(directory);
@@ -695,6 +721,9 @@ public final class HighwaterTestCluster implements AutoCloseable {
     public static final class Builder {
         private int brokers = 1;
         private int firstId = 1;
+        private boolean hasSeparateController;
+        private boolean isKafka3;
+        private Consumer<String> onAddresses = servers -> {};
         private String host = TestListeners.LOOPBACK;
         private List<Integer> ports = List.of();
         private List<String> advertised = List.of();
@@ -767,6 +796,24 @@ public final class HighwaterTestCluster implements AutoCloseable {
             return this;
         }
 
+        /** Then any brokers can stop. Only for {@link PlainBrokers}, because other calls look for controllers. */
+        Builder separateController() {
+            hasSeparateController = true;
+            return this;
+        }
+
+        /** See {@link Kafka3Topics}. */
+        Builder topicsAsInKafka3() {
+            isKafka3 = true;
+            return this;
+        }
+
+        /** The listener gets the addresses before the brokers start. */
+        Builder onAddresses(Consumer<String> listener) {
+            onAddresses = listener;
+            return this;
+        }
+
         private List<NewTopic> declaredTopics() {
             List<NewTopic> all = new ArrayList<>();
             topics.forEach((name, partitions) -> all.add(new NewTopic(
@@ -797,6 +844,7 @@ public final class HighwaterTestCluster implements AutoCloseable {
                             "there are settings for broker " + id + ", but the ids are 1 to " + brokers);
                 }
             }
+            RelocatedClasses.addToSystemProperties();
             AddressRules.checkPorts(brokers, ports, settings);
             AddressRules.checkHost(host, settings);
             return new HighwaterTestCluster(this).started(this);

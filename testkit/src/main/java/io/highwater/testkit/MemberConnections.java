@@ -1,11 +1,14 @@
 package io.highwater.testkit;
 
 import io.highwater.broker.api.ApiRequest;
+import io.highwater.broker.api.groups.HeartbeatPace;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -23,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 final class MemberConnections {
     /** librdkafka pauses for up to 10 s between two attempts to connect. */
     static final long RECONNECT_MS = 12_000;
+
+    /** A live client whose connection was closed without a cause that the kit knows is back after this time. */
+    static final long GONE_MS = 1_000;
 
     /** A client may have timed out if it has waited for a response so long. */
     private static final long LATE_MS = 500;
@@ -58,6 +64,9 @@ final class MemberConnections {
         long waitsSinceMs;
         long closedAtMs;
         boolean hasCauseToClose;
+
+        /** Its member has left, or is static and so keeps its place without a connection. */
+        boolean isSpared;
 
         Use(int broker, String clientId) {
             this.broker = broker;
@@ -114,6 +123,22 @@ final class MemberConnections {
         return nowMs.getAsLong() - sinceMs < RECONNECT_MS ? Presence.MAY_RETURN : Presence.ENDED;
     }
 
+    /** The members of a group that have ended for {@link #GONE_MS} without leaving, each only once. No static ones. */
+    synchronized List<Member> takeEnded(String group, int coordinator) {
+        List<Member> ended = new ArrayList<>();
+        closed.forEach((member, last) -> {
+            if (member.group.equals(group)
+                    && !member.id.isEmpty()
+                    && !last.isSpared
+                    && nowMs.getAsLong() - last.closedAtMs >= GONE_MS
+                    && presenceOf(member, last.clientId, coordinator) == Presence.ENDED) {
+                ended.add(member);
+            }
+        });
+        ended.forEach(closed::remove);
+        return ended;
+    }
+
     private synchronized Use onRequest(int broker, ApiRequest request, BooleanSupplier brokerMayClose) {
         var id = new ConnectionId(broker, request.client().connectionId());
         boolean isNew = !open.containsKey(id);
@@ -122,8 +147,9 @@ final class MemberConnections {
         if (member != null) {
             use.members.add(member);
         }
+        use.isSpared |= GroupMessages.leavesOrIsStatic(request.body());
         if (!waitsOnPurpose(request) && use.unanswered++ == 0) {
-            use.waitsSinceMs = nowMs.getAsLong();
+            use.waitsSinceMs = nowMs.getAsLong() + (HeartbeatPace.mayHold(request) ? HeartbeatPace.MAX_HOLD_MS : 0);
         }
         if (isNew) {
             request.client().closed().onComplete(ended -> onClosed(id, brokerMayClose.getAsBoolean()));

@@ -1,5 +1,8 @@
 package io.highwater.testkit;
 
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.Admin;
@@ -18,6 +21,12 @@ final class RelocatedClasses {
     /** What stands before the names of Kafka's classes; empty without relocation. */
     private static final String PREFIX = prefix(Admin.class.getName());
 
+    /** Relocation leaves these names alone, because the published jar's pom lists them. */
+    private static final List<String> LISTS = List.of(
+            "org.apache.kafka.allowed.login.modules",
+            "org.apache.kafka.disallowed.login.modules",
+            "org.apache.kafka.automatic.config.providers");
+
     private RelocatedClasses() {}
 
     /** The value of a setting, with the names that Kafka's classes have here. */
@@ -27,6 +36,17 @@ final class RelocatedClasses {
 
     static String in(String value, String prefix) {
         return prefix.isEmpty() ? value : KAFKA.matcher(value).replaceAll(Matcher.quoteReplacement(prefix) + "$0");
+    }
+
+    /** Gives Kafka's lists of allowed and forbidden classes the names that they have here, beside the usual ones. */
+    static synchronized void addToSystemProperties() {
+        for (String name : LISTS) {
+            String given = System.getProperty(name, "");
+            Set<String> classes = new LinkedHashSet<>(List.of(given.split(",", -1)));
+            if (classes.addAll(List.of(in(given).split(",", -1)))) {
+                System.setProperty(name, String.join(",", classes));
+            }
+        }
     }
 
     /** Whether this is the published jar. */

@@ -8,9 +8,18 @@ import java.util.concurrent.CompletionException;
 final class StartingCluster implements AutoCloseable {
     private final CompletableFuture<HighwaterTestCluster> started;
 
+    private final CompletableFuture<String> addresses = new CompletableFuture<>();
+
     StartingCluster(HighwaterTestCluster.Builder builder) {
+        builder.onAddresses(addresses::complete);
         started = CompletableFuture.supplyAsync(
                 builder::start, task -> Threads.create("highwater-start", task).start());
+    }
+
+    /** Waits only until the ports are chosen. */
+    String bootstrapServers() {
+        CompletableFuture.anyOf(addresses, started).exceptionally(failure -> "").join();
+        return addresses.isDone() ? addresses.join() : get().bootstrapServers();
     }
 
     /** Waits for the start, and throws its failure. */

@@ -1,6 +1,7 @@
 package io.highwater.testkit;
 
 import io.highwater.broker.api.ApiRequest;
+import io.highwater.broker.api.groups.HeartbeatPace;
 import io.highwater.broker.boot.Broker;
 import io.highwater.broker.boot.NodeInspection;
 import io.highwater.broker.boot.StartRefusedException;
@@ -500,9 +501,15 @@ public final class TestBroker {
             ApiRequest request, Executor loop, Supplier<Future<@Nullable ApiMessage>> handler) {
         Supplier<Future<@Nullable ApiMessage>> withFaults =
                 () -> faults.intercept(request, loop, () -> network.answer(request, () -> !isEnding, handler));
-        return network.source(request).isPresent() || OwnClients.include(request.clientId())
-                ? withFaults.get()
-                : network.members().watch(id, request, this::mayCloseConnections, withFaults);
+        if (network.source(request).isPresent() || OwnClients.include(request.clientId())) {
+            return withFaults.get();
+        }
+        var response = network.members().watch(id, request, this::mayCloseConnections, withFaults);
+        if (Boolean.parseBoolean(
+                settings.getOrDefault(HeartbeatPace.SETTING, "").strip())) {
+            new WaitingMembers(this, network.members(), network.clock()).onRequest(request.body(), response);
+        }
+        return response;
     }
 
     /** The settings are those that limit the idle time and the age of a connection. */

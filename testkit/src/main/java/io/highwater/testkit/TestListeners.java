@@ -173,7 +173,11 @@ final class TestListeners implements AutoCloseable {
     }
 
     private List<Listener> usedWith(Map<String, String> settings) {
-        boolean isController = settings.getOrDefault("process.roles", "").contains("controller");
+        String roles = settings.getOrDefault("process.roles", "");
+        if (roles.equals("controller")) {
+            return List.of(controller);
+        }
+        boolean isController = roles.contains("controller");
         return all.stream()
                 .filter(each -> (hasInner() || !each.equals(inner)) && (isController || !each.equals(controller)))
                 .toList();

@@ -31,7 +31,11 @@ final class TestNetwork implements AutoCloseable {
     private final MemberConnections members =
             new MemberConnections(() -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
 
-    TestNetwork(ConnectedClients clients) {
+    private final boolean isKafka3;
+
+    /** @param isKafka3 whether topics take the settings of Kafka 3 */
+    TestNetwork(ConnectedClients clients, boolean isKafka3) {
+        this.isKafka3 = isKafka3;
         this.clients = clients;
     }
 
@@ -81,7 +85,11 @@ final class TestNetwork implements AutoCloseable {
     /** Answers a request that has passed all faults. */
     Future<@Nullable ApiMessage> answer(
             ApiRequest request, BooleanSupplier isServing, Supplier<Future<@Nullable ApiMessage>> handler) {
-        return source(request).isPresent() ? handler.get() : clients.answer(request, isServing, handler);
+        if (source(request).isPresent()) {
+            return handler.get();
+        }
+        return clients.answer(
+                request, isServing, isKafka3 ? () -> Kafka3Topics.answer(request.body(), handler) : handler);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.highwater.testkit;
 
+import io.highwater.broker.api.groups.HeartbeatPace;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +42,12 @@ final class TestSettings {
                 given.getOrDefault("group.share.min.heartbeat.interval.ms", SHARE_HEARTBEAT_MS));
         settings.put("group.initial.rebalance.delay.ms", "0");
         settings.put("group.streams.initial.rebalance.delay.ms", "0");
+        settings.put(HeartbeatPace.SETTING, "true");
+        for (String group : List.of("group.consumer.", "group.share.", "group.streams.")) {
+            // Otherwise a member that joins within a second of another one gets its partitions after that second.
+            settings.put(
+                    group + "assignment.interval.ms", given.getOrDefault(group + "min.assignment.interval.ms", "0"));
+        }
         settings.put("highwater.http.port", "-1");
         // A leader stays where a test has seen it, and moves do not depend on how full the machine's disk is.
         settings.put("leader.imbalance.check.interval.seconds", "300");
@@ -83,6 +90,14 @@ final class TestSettings {
         settings.put("controller.quorum.election.timeout.ms", ELECTION_MS);
         settings.replace(
                 "controller.quorum.bootstrap.servers", controllers.get(0).controllerAddress());
+        return settings;
+    }
+
+    /** Those of a node that is only a controller, beside brokers with these settings. */
+    static Map<String, String> ofController(Map<String, String> common) {
+        Map<String, String> settings = new HashMap<>(common);
+        settings.keySet().removeAll(List.of("listeners", "advertised.listeners", "inter.broker.listener.name"));
+        settings.put("process.roles", "controller");
         return settings;
     }
 

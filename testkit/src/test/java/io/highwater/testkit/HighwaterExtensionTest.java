@@ -2,6 +2,9 @@ package io.highwater.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -30,6 +33,20 @@ class HighwaterExtensionTest {
     @HighwaterCluster
     void aTestMethodCanHaveItsOwnCluster(HighwaterTestCluster cluster) throws Exception {
         assertThat(TestClients.admin(cluster).listTopics().names().get()).isEmpty();
+    }
+
+    @Test
+    @Order(3)
+    @HighwaterCluster(bootstrapServersProperty = "shop.servers")
+    void aSystemPropertyCanGetTheAddress() throws Exception {
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", System.getProperty("shop.servers")))) {
+            assertThat(admin.describeCluster().nodes().get()).hasSize(1);
+        }
+    }
+
+    @AfterAll
+    static void thatPropertyEndsWithItsTest() {
+        assertThat(System.getProperty("shop.servers")).isNull();
     }
 
     /** If JUnit did not close the cluster, its brokers would run until the end of the JVM. */

@@ -24,7 +24,7 @@ import org.apache.kafka.common.requests.FetchRequest;
  * @param arrivalNanos {@link System#nanoTime()} when its last byte was read
  * @param onDoneWithRecords see {@link #doneWithRecords()}
  * @param whenFollowed takes one idempotent action, and runs it on any thread once the connection's next request waits
- *     for this one
+ *     for this one. Behind a consumer's fetch, a request that clients repeat by themselves counts only once a second
  * @param whenAbandoned the same, once the connection has ended without the response
  * @param memory what it has of the node's budget
  */

@@ -15,6 +15,7 @@ import io.highwater.broker.api.fetch.FetchHandler;
 import io.highwater.broker.api.fetch.FetchServices;
 import io.highwater.broker.api.fetch.FetchSessions;
 import io.highwater.broker.api.groups.GroupApi;
+import io.highwater.broker.api.groups.HeartbeatPace;
 import io.highwater.broker.api.groups.ShareGroupApis;
 import io.highwater.broker.api.groups.StateTopicWait;
 import io.highwater.broker.api.groups.StateTopics;
@@ -135,6 +136,8 @@ final class BrokerRouter {
     }
 
     private void addGroups(RequestRouter.Builder routes, TopicAutoCreation creation, StopNotice stopNotice) {
+        HeartbeatPace pace =
+                new HeartbeatPace(node.config().getBoolean(HeartbeatPace.SETTING), coordination.groups(), this::after);
         GroupApi.addTo(
                 routes,
                 coordination.groups(),
@@ -142,7 +145,8 @@ final class BrokerRouter {
                 controlPlane,
                 node.config().getList("group.coordinator.rebalance.protocols").contains("consumer"),
                 stateTopics,
-                stopNotice);
+                stopNotice,
+                pace);
         ShareGroupApis.addTo(routes, coordination.groups(), limits.limit(), controlPlane::image);
         coordination.shares().addTo(routes);
         StreamsGroupApis.addTo(
@@ -151,7 +155,8 @@ final class BrokerRouter {
                 limits.limit(),
                 controlPlane::image,
                 creation,
-                node.config().getList("group.coordinator.rebalance.protocols").contains("streams"));
+                node.config().getList("group.coordinator.rebalance.protocols").contains("streams"),
+                pace);
     }
 
     private List<StateTopicSettings> stateTopicSettings() {

@@ -229,7 +229,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
 
     private boolean mayBegin(int apiKey) {
         return !isHeld
-                && responses.mayBegin(apiKey)
+                && responses.mayBegin(apiKey, clock)
                 && context().channel().isWritable()
                 && !isDecoding()
                 && !recordsInUse.mustWait()

@@ -8,9 +8,11 @@ import io.highwater.wire.frame.Request;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Handler;
 import java.util.concurrent.atomic.AtomicReference;
+import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.requests.FetchRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,6 +68,12 @@ final class InFlightRequest
     /** See {@link ProducedBatch#isDoubledByRetry}. */
     boolean isDoubledByRetry() {
         return isDoubledByRetry;
+    }
+
+    boolean isFetchOfConsumer() {
+        return request.body() instanceof FetchRequestData fetch
+                ? !FetchRequest.isValidBrokerId(FetchRequest.replicaId(fetch))
+                : request.api() == ApiKeys.SHARE_FETCH;
     }
 
     /** Releases the frame, because its records are no longer needed. Any thread. Idempotent. */
@@ -165,7 +173,7 @@ final class InFlightRequest
         isFollowed = true;
         Runnable action = followedAction;
         if (action != null) {
-            action.run();
+            connection.onLoop(action); // later: a response would resume the decoder that is asking about that request
         }
     }
 

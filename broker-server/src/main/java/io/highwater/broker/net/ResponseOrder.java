@@ -1,5 +1,6 @@
 package io.highwater.broker.net;
 
+import io.highwater.broker.time.Clock;
 import io.highwater.wire.frame.LeasedRecords;
 import java.util.ArrayDeque;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -16,18 +17,28 @@ import org.jspecify.annotations.Nullable;
 final class ResponseOrder {
     private final ArrayDeque<InFlightRequest> requests = new ArrayDeque<>();
 
-    /** Whether a request with this API key may begin now. If not, the one before it learns that. */
-    boolean mayBegin(int apiKey) {
+    /** Null until a request has waited behind a consumer's fetch. */
+    private @Nullable RepeatedRequests repeated;
+
+    /** Whether a request with this API key may begin now. If not, the one before it may learn that. */
+    boolean mayBegin(int apiKey, Clock clock) {
         InFlightRequest last = requests.peekLast();
         boolean mayBegin = last == null
                 || (apiKey == ApiKeys.PRODUCE.id
                         && last.api() == ApiKeys.PRODUCE
                         && !last.isDoubledByRetry()
                         && requests.size() < Connection.MAX_IN_FLIGHT);
-        if (last != null && !mayBegin) {
+        if (last != null && !mayBegin && (!last.isFetchOfConsumer() || endsWait(apiKey, clock.nanos()))) {
             last.onFollowed();
         }
         return mayBegin;
+    }
+
+    private boolean endsWait(int apiKey, long nowNanos) {
+        if (repeated == null) {
+            repeated = new RepeatedRequests(nowNanos);
+        }
+        return repeated.endsWait(apiKey, nowNanos);
     }
 
     /** A request has arrived. */

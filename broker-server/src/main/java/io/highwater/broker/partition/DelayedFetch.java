@@ -98,6 +98,11 @@ public final class DelayedFetch extends Deadlines.Deadline {
         answer(false);
     }
 
+    /** Whether it has found no records. One that has some waits for more, so that its batches get no smaller. */
+    public boolean isIdle() {
+        return availableBytes.get() == 0;
+    }
+
     @Override
     protected void onPassed() {
         answer(!shortened.get());

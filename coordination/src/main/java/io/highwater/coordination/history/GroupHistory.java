@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -80,6 +81,23 @@ public final class GroupHistory {
     public boolean hasUnstableOffsets(String groupId) {
         AtomicBoolean found = new AtomicBoolean();
         with(groupId, group -> found.set(group.hasUnstableOffsets()));
+        return found.get();
+    }
+
+    /** The time since the last cause of a rebalance in a group; the largest value if none is known. */
+    public long msSinceChange(String groupId) {
+        AtomicLong found = new AtomicLong(Long.MAX_VALUE);
+        with(groupId, group -> found.set(group.msSinceChange()));
+        return found.get();
+    }
+
+    /** That of a member of a classic group; 0 if it is not known. */
+    public long sessionTimeoutMs(String groupId, String memberId) {
+        AtomicLong found = new AtomicLong();
+        with(groupId, group -> {
+            TrackedMember member = group.members.get(memberId);
+            found.set(member == null ? 0 : member.sessionTimeoutMs);
+        });
         return found.get();
     }
 

@@ -55,6 +55,7 @@ abstract sealed class TrackedGroup permits TrackedClassicGroup, TrackedEpochGrou
     private @Nullable Trigger trigger;
 
     private long beganAtMs;
+    private long changedAtMs = TrackedMember.NEVER;
     private @Nullable Refusal refusal;
     private @Nullable Long unstableAtMs;
 
@@ -135,6 +136,7 @@ abstract sealed class TrackedGroup permits TrackedClassicGroup, TrackedEpochGrou
 
     /** Begins a rebalance. If one runs already, the change is an event of its own. */
     final void begin(Trigger change, long atMs) {
+        changedAtMs = atMs;
         if (trigger == null) {
             trigger = change;
             beganAtMs = atMs;
@@ -260,6 +262,11 @@ abstract sealed class TrackedGroup permits TrackedClassicGroup, TrackedEpochGrou
     }
 
     // -- queries
+
+    /** The time since the last cause of a rebalance; the largest value if none is known. */
+    final long msSinceChange() {
+        return changedAtMs == TrackedMember.NEVER ? Long.MAX_VALUE : nowMs() - changedAtMs;
+    }
 
     /** How long the running rebalance has taken; 0 if none runs. */
     final long rebalancingMs() {

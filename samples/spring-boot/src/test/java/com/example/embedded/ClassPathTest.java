@@ -9,12 +9,12 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.ServiceLoader;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.platform.launcher.TestExecutionListener;
+import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
+import org.junit.platform.launcher.core.LauncherFactory;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.kafka.test.EmbeddedKafkaKraftBroker;
@@ -57,10 +57,22 @@ class ClassPathTest {
         }
     }
 
-    /** As JUnit does before its tests. */
-    private static void createListeners(ClassLoader loader) throws ClassNotFoundException {
-        ServiceLoader.load(loader.loadClass(TestExecutionListener.class.getName()), loader)
-                .forEach(created -> {});
+    /** As JUnit does before its tests, of which there are none here. */
+    private static void createListeners(ClassLoader loader) throws ReflectiveOperationException {
+        ClassLoader usual = Thread.currentThread().getContextClassLoader();
+        Thread.currentThread().setContextClassLoader(loader);
+        try {
+            ((Runnable) loader.loadClass(EmptyRun.class.getName()).getConstructor().newInstance()).run();
+        } finally {
+            Thread.currentThread().setContextClassLoader(usual);
+        }
+    }
+
+    public static class EmptyRun implements Runnable {
+        @Override
+        public void run() {
+            LauncherFactory.create().execute(LauncherDiscoveryRequestBuilder.request().build());
+        }
     }
 
     private static void assertRedirected(ClassLoader loader) throws ReflectiveOperationException {

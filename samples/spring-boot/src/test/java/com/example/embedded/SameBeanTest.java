@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.testkit.HighwaterCluster;
 import io.highwater.testkit.HighwaterTestCluster;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Node;
@@ -12,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.annotation.AliasFor;
 import org.springframework.kafka.test.EmbeddedKafkaBroker;
 import org.springframework.kafka.test.EmbeddedKafkaKraftBroker;
 import org.springframework.test.annotation.DirtiesContext;
@@ -39,6 +42,50 @@ class SameBeanTest {
             assertThat(broker.getTopics()).containsOnly("orders", "audit");
             assertThat(broker.getPartitionsPerTopic()).isEqualTo(2);
             assertThat(broker.getBrokersAsString()).isEqualTo("localhost:14523").isEqualTo(cluster.bootstrapServers());
+        }
+    }
+
+    @Retention(RetentionPolicy.RUNTIME)
+    @HighwaterCluster(
+            config = "num.partitions: 3",
+            configLocation = "classpath:broker.properties",
+            bootstrapServersProperty = "shop.servers")
+    @interface WithTopics {
+        @AliasFor(annotation = HighwaterCluster.class, attribute = "topics")
+        String[] value();
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    static class ReadsSystemProperty {
+        @Bean
+        String addressAtStart() {
+            return System.getProperty("spring.embedded.kafka.brokers");
+        }
+    }
+
+    @Nested
+    @DirtiesContext
+    @SpringJUnitConfig(ReadsSystemProperty.class)
+    @TestPropertySource(properties = "hours=7")
+    @WithTopics("orders")
+    class Composed {
+        @Test
+        void hasItsTopicsAndSystemProperties(@Autowired String addressAtStart, HighwaterTestCluster cluster) {
+            assertThat(cluster.state("orders", 2).leader()).isOne();
+            assertThat(cluster.bootstrapServers())
+                    .isEqualTo(addressAtStart)
+                    .isEqualTo(System.getProperty("shop.servers"))
+                    .isEqualTo(System.getProperty("spring.kafka.bootstrap-servers"));
+        }
+    }
+
+    @Nested
+    @HighwaterCluster(topics = "orders")
+    class WithoutContext {
+        @Test
+        void getsSpringsBrokerAsParameter(EmbeddedKafkaBroker broker) throws Exception {
+            assertThat(System.getProperty("spring.embedded.kafka.brokers")).isEqualTo(broker.getBrokersAsString());
+            Brokers.assertDelivers(broker, "orders");
         }
     }
 

@@ -89,12 +89,21 @@ public final class WholeRecords implements AutoCloseable {
         return size != WholeDecoder.DECLINED;
     }
 
+    /** The test kit uses the application's zstd-jni, which has only streams before 1.4.5. */
+    private static WholeDecoder zstdDecoder() {
+        try {
+            return new ZstdDecoder();
+        } catch (NoClassDefFoundError tooOld) {
+            return (source, target) -> WholeDecoder.DECLINED;
+        }
+    }
+
     private static WholeDecoder decoder(CompressionType codec) {
         return switch (codec) {
             case GZIP -> new GzipDecoder();
             case SNAPPY -> new SnappyDecoder();
             case LZ4 -> new Lz4Decoder();
-            case ZSTD -> new ZstdDecoder();
+            case ZSTD -> zstdDecoder();
             case NONE -> throw new IllegalArgumentException("the records are not compressed");
         };
     }

@@ -10,7 +10,7 @@ import java.nio.ByteBuffer;
  * <p>In a single call, the library accepts more than its stream does: any window, blocks above the maximum, and matches
  * beyond the window. Consumers use the stream. So this limits the window itself, and gives room for one block only.
  *
- * <p>Calls only what zstd-jni 1.4.9 has, because the test kit uses the version of the application.
+ * <p>Calls only what zstd-jni 1.4.5 has, because the test kit uses the version of the application.
  */
 @SuppressWarnings("ByteBufferBackingArray") // the source begins where its array does
 final class ZstdDecoder implements WholeDecoder {

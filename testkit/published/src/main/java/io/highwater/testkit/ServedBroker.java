@@ -6,12 +6,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import org.springframework.cglib.proxy.Enhancer;
-import org.springframework.cglib.proxy.Factory;
-import org.springframework.cglib.proxy.MethodInterceptor;
-import org.springframework.objenesis.ObjenesisStd;
 import org.springframework.test.util.ReflectionTestUtils;
-import org.springframework.util.ClassUtils;
 
 /**
  * Answers those methods of Spring's embedded broker that would use Kafka's server. Its other methods only use clients,
@@ -41,10 +36,12 @@ final class ServedBroker {
 
     private final SpringBroker spring;
     private final PlainBrokers cluster;
+    private final KafkaStandIns standIns;
 
     ServedBroker(SpringBroker spring, PlainBrokers cluster) {
         this.spring = spring;
         this.cluster = cluster;
+        this.standIns = new KafkaStandIns(spring, cluster);
         int[] ports = spring.ports();
         Arrays.setAll(
                 ports, index -> ports[index] == 0 ? portOf(cluster.addresses().get(index)) : ports[index]);
@@ -91,34 +88,12 @@ final class ServedBroker {
                 Object[] all = ReflectionTestUtils.invokeMethod(spring.instance(), "getBrokerAddresses");
                 yield Objects.requireNonNull(all)[index(argument)];
             }
-            case "getKafkaServer" -> asKafkaServer(index(argument));
-            case "getKafkaServers" -> indexes().mapToObj(this::asKafkaServer).toList();
+            case "getKafkaServer" -> standIns.server(index(argument));
+            case "getKafkaServers" -> indexes().mapToObj(standIns::server).toList();
+            case "getCluster" -> standIns.testKit();
             case "getZookeeperConnectionString" -> NO_ZOOKEEPER;
-            default -> throw onlyOfKafka(method);
+            default -> throw KafkaStandIns.onlyOfKafka(method);
         };
-    }
-
-    /** One that can only be stopped and started, as tests of outages do. */
-    private Object asKafkaServer(int index) {
-        Enhancer subclass = new Enhancer();
-        subclass.setSuperclass(ClassUtils.resolveClassName(
-                "kafka.server.KafkaServer", spring.springClass().getClassLoader()));
-        subclass.setCallbackType(MethodInterceptor.class);
-        Class<?> type = subclass.createClass();
-        Factory server = (Factory) new ObjenesisStd().newInstance(type);
-        server.setCallback(0, (MethodInterceptor) (self, method, arguments, inherited) -> {
-            switch (method.getName()) {
-                case "startup" -> cluster.start(index);
-                case "shutdown" -> cluster.stop(index);
-                case "awaitShutdown" -> {} // stop() has waited
-                case "equals", "hashCode", "toString" -> {
-                    return inherited.invokeSuper(self, arguments);
-                }
-                default -> throw onlyOfKafka("KafkaServer." + method.getName());
-            }
-            return null;
-        });
-        return server;
     }
 
     private IntStream indexes() {
@@ -131,11 +106,5 @@ final class ServedBroker {
 
     private static int portOf(String address) {
         return Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
-    }
-
-    private static UnsupportedOperationException onlyOfKafka(String method) {
-        return new UnsupportedOperationException(method + "() needs Kafka's own server, but Highwater serves this test."
-                + " Use an Admin client, or run @EmbeddedKafka on Kafka with -D" + SpringBrokerCalls.ENABLED
-                + "=false");
     }
 }

@@ -60,8 +60,20 @@ record SpringBroker(Object instance) {
 
     /** Spring adds topics only if the field for its server is set. It gets an empty object, which nothing uses. */
     void setStarted(boolean started) {
-        Field server = field(usesZooKeeper() ? "zookeeper" : "cluster");
-        ReflectionUtils.setField(server, instance, started ? new ObjenesisStd().newInstance(server.getType()) : null);
+        ReflectionUtils.setField(serverField(), instance, started ? new ObjenesisStd().newInstance(serverType()) : null);
+    }
+
+    Class<?> serverType() {
+        return serverField().getType();
+    }
+
+    /** Whether the project's Kafka is older than 4, which has no server for ZooKeeper. */
+    boolean hasKafka3() {
+        return springClass().getResource("/kafka/server/KafkaServer.class") != null;
+    }
+
+    private Field serverField() {
+        return field(usesZooKeeper() ? "zookeeper" : "cluster");
     }
 
     /** Without the subclasses of tests, which can have fields of the same names. */

@@ -29,14 +29,19 @@ final class SpringBrokerBean {
         if (beans.getBeanNamesForType(wanted, true, false).length > 0) {
             return;
         }
-        Class<?> type = wanted.isInterface() ? ClassUtils.resolveClassName(KRAFT, loader) : wanted;
-        RootBeanDefinition bean = new RootBeanDefinition(type);
-        bean.setInstanceSupplier(() -> create(type, cluster.get()));
+        RootBeanDefinition bean = new RootBeanDefinition(typeIn(loader));
+        bean.setInstanceSupplier(() -> create(loader, cluster.get()));
         bean.setLazyInit(true);
         beans.registerBeanDefinition(NAME, bean);
     }
 
-    private static Object create(Class<?> type, HighwaterTestCluster cluster) {
+    private static Class<?> typeIn(@Nullable ClassLoader loader) {
+        Class<?> wanted = ClassUtils.resolveClassName(BROKER, loader);
+        return wanted.isInterface() ? ClassUtils.resolveClassName(KRAFT, loader) : wanted;
+    }
+
+    static Object create(@Nullable ClassLoader loader, HighwaterTestCluster cluster) {
+        Class<?> type = typeIn(loader);
         int count = cluster.brokers().size();
         String[] topics = cluster.declaredNames().toArray(String[]::new);
         int partitions = cluster.defaultPartitions();

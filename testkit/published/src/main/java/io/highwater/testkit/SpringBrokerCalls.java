@@ -7,6 +7,8 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.WeakHashMap;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.util.ClassUtils;
@@ -19,8 +21,10 @@ public final class SpringBrokerCalls {
     /** The system property whose value {@code false} leaves Spring's brokers to Kafka. */
     public static final String ENABLED = "highwater.spring.enabled";
 
-    private static final String BROKERS = "spring.embedded.kafka.brokers";
+    private static final String BROKERS = AddressProperties.BROKERS;
     private static final Map<Object, ServedBroker> RUNNING = Collections.synchronizedMap(new IdentityHashMap<>());
+    private static final Set<Object> OF_KAFKA =
+            Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
     private SpringBrokerCalls() {}
 
@@ -36,17 +40,26 @@ public final class SpringBrokerCalls {
         }
     }
 
-    /** False for a broker with plugins of the test, which only Kafka can load. Its start then prints a warning. */
+    /**
+     * Starts the cluster, if this is the method for that. False for a broker that only Kafka can run, such as one with
+     * plugins of the test. Its start then prints a warning.
+     */
     public static boolean serves(Object broker, String method) {
-        if (RUNNING.containsKey(broker)) {
-            return true;
+        synchronized (broker) {
+            if (method.equals(ServedBroker.START) && !RUNNING.containsKey(broker) && !OF_KAFKA.contains(broker)) {
+                String obstacle = tryToStart(new SpringBroker(broker));
+                if (obstacle != null) {
+                    OF_KAFKA.add(broker);
+                    warn("Apache Kafka serves Spring's embedded Kafka, not Highwater, " + obstacle);
+                }
+            }
+            return !OF_KAFKA.contains(broker);
         }
-        List<String> plugins = ForeignPlugins.in(new SpringBroker(broker).settings());
-        if (!plugins.isEmpty() && method.equals(ServedBroker.START)) {
-            System.err.println("WARNING: Apache Kafka serves Spring's embedded Kafka, not Highwater, whose test kit"
-                    + " cannot load " + String.join(", ", plugins));
-        }
-        return plugins.isEmpty();
+    }
+
+    /** Prints a warning that Maven and Gradle show. */
+    public static void warn(String text) {
+        Notices.print("WARNING: " + text);
     }
 
     /** Carries out a method of Spring's broker, which has one argument at most. */
@@ -69,12 +82,32 @@ public final class SpringBrokerCalls {
         if (method.equals(ServedBroker.ADDRESSES) && spring.usesZooKeeper()) {
             return ServedBroker.addressesByPorts(spring);
         }
-        switch (method) {
-            case ServedBroker.START -> start(spring);
-            case ServedBroker.END, "getCluster" -> {}
-            default -> throw new IllegalStateException(method + "() needs an embedded broker that has been started");
+        if (!method.equals(ServedBroker.END) && !method.equals("getCluster")) {
+            throw new IllegalStateException(method + "() needs an embedded broker that has been started");
         }
         return null;
+    }
+
+    /** Returns why it does not run. Kafka may accept the settings, or else refuses them with its own message. */
+    private static @Nullable String tryToStart(SpringBroker spring) {
+        List<String> plugins = ForeignPlugins.in(spring.settings());
+        if (!plugins.isEmpty()) {
+            return "whose test kit cannot load " + String.join(", ", plugins);
+        }
+        try {
+            start(spring);
+            return null;
+        } catch (RuntimeException refusal) {
+            if (isOfBusyPort(refusal)) {
+                throw refusal;
+            }
+            return "which has refused to start: " + String.valueOf(refusal.getMessage()).split("\\R\\s+at ", 2)[0];
+        }
+    }
+
+    /** The child process gives only the text. */
+    private static boolean isOfBusyPort(RuntimeException refusal) {
+        return String.valueOf(refusal.getMessage()).contains("cannot listen on");
     }
 
     private static void start(SpringBroker spring) {
@@ -84,7 +117,7 @@ public final class SpringBrokerCalls {
         } catch (RuntimeException refusal) {
             // Only the start itself can tell: a parallel test may take a port at any time.
             SpringBrokerSettings onFreePorts = new SpringBrokerSettings(spring, true);
-            if (onFreePorts.plan().equals(asked.plan())) {
+            if (!isOfBusyPort(refusal) || onFreePorts.plan().equals(asked.plan())) {
                 throw refusal;
             }
             start(spring, onFreePorts);
@@ -95,8 +128,7 @@ public final class SpringBrokerCalls {
         ServedBroker served = new ServedBroker(spring, ChildBrokers.startAnywhere(settings.plan()));
         RUNNING.put(spring.instance(), served);
         System.getProperties().putAll(systemProperties(spring, served));
-        // Not by a logger, whose level could hide it.
-        System.err.println("Highwater serves Spring's embedded Kafka at " + served.addresses()
+        Notices.print("Highwater serves Spring's embedded Kafka at " + served.addresses()
                 + (spring.usesZooKeeper() ? ", without ZooKeeper" : "")
                 + (settings.unused().isEmpty() ? "" : "; it does not use " + String.join(", ", settings.unused())));
     }

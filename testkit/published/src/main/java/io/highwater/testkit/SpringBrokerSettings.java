@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -42,6 +43,9 @@ final class SpringBrokerSettings {
         } else {
             asWithKRaft(portsAreBusy);
         }
+        if (spring.hasKafka3()) {
+            asKafka3();
+        }
         NOT_USED.forEach(this::leaveOut);
         setDefault("num.partitions", spring.partitions());
         setDefault("offsets.topic.num.partitions", spring.count());
@@ -57,6 +61,19 @@ final class SpringBrokerSettings {
     /** What the test has asked for, and does not get. */
     List<String> unused() {
         return unused;
+    }
+
+    /** The defaults and names that Kafka 4 has changed. A value that it refuses leaves the broker to Kafka. */
+    private void asKafka3() {
+        plan.topicsAsInKafka3();
+        String difference = Objects.requireNonNullElse(
+                settings.remove("log.message.timestamp.difference.max.ms"), Long.toString(Long.MAX_VALUE));
+        setDefault("log.message.timestamp.before.max.ms", difference);
+        setDefault("log.message.timestamp.after.max.ms", difference);
+        String key = settings.remove("delegation.token.master.key");
+        if (key != null) {
+            setDefault("delegation.token.secret.key", key);
+        }
     }
 
     private void asWithZooKeeper() {

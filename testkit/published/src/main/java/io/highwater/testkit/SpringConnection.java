@@ -30,7 +30,7 @@ record SpringConnection(HighwaterCluster wanted) implements ContextCustomizer {
 
     /** Spring Boot's, and the one that tests written for Spring's embedded broker refer to. */
     private static final List<String> PROPERTIES =
-            List.of("spring.kafka.bootstrap-servers", "spring.embedded.kafka.brokers");
+            List.of(AddressProperties.OF_BOOT, AddressProperties.BROKERS);
 
     /** Spring Boot's interface for the connection: the name from version 4 on, and the one before. */
     private static final List<String> CONNECTIONS = List.of(
@@ -63,8 +63,10 @@ record SpringConnection(HighwaterCluster wanted) implements ContextCustomizer {
         context.addBeanFactoryPostProcessor(same -> SpringBrokerBean.register(beans, cluster));
 
         Set<String> properties = new LinkedHashSet<>(PROPERTIES);
-        if (!wanted.bootstrapServersProperty().isEmpty()) {
-            properties.add(wanted.bootstrapServersProperty());
+        Set<String> ofSystem = AddressProperties.namesFor(wanted);
+        if (!ofSystem.isEmpty()) {
+            properties.addAll(ofSystem);
+            AddressProperties.set(wanted, cluster.bootstrapServers());
         }
         context.getEnvironment().getPropertySources().addFirst(new Address(cluster, properties));
         for (String name : CONNECTIONS) {

@@ -3,7 +3,6 @@ package io.highwater.testkit;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.ExtensionContext;
-import org.junit.platform.commons.support.AnnotationSupport;
 import org.springframework.test.context.ContextConfigurationAttributes;
 import org.springframework.test.context.ContextCustomizer;
 import org.springframework.test.context.ContextCustomizerFactory;
@@ -18,9 +17,9 @@ final class SpringTests implements ContextCustomizerFactory {
     @Override
     public @Nullable ContextCustomizer createContextCustomizer(
             Class<?> testClass, List<ContextConfigurationAttributes> unused) {
+        AddressProperties.restore(); // without JUnit's extension, nothing else tells that a test has ended
         for (Class<?> type = testClass; type != null; type = type.getEnclosingClass()) {
-            HighwaterCluster wanted = AnnotationSupport.findAnnotation(type, HighwaterCluster.class)
-                    .orElse(null);
+            HighwaterCluster wanted = AnnotatedCluster.find(type).orElse(null);
             if (wanted != null) {
                 ApplicationClusters.add(testClass, test -> clusterOf(test, wanted));
                 return new SpringConnection(wanted);

@@ -403,10 +403,13 @@ final class FetchOperation {
         }
         request.whenAbandoned().accept(delayed::wake);
         request.memory().waits(lookups.length, delayed::wake);
-        if (FetchRequest.isValidBrokerId(replicaId)) {
-            // This is how a follower says that it wants to fetch more partitions.
-            request.whenFollowed().accept(delayed::wake);
-        }
+        boolean awaitsStore = remote != null && remote.isWaiting();
+        request.whenFollowed().accept(() -> {
+            // This is also how a follower says that it wants to fetch more partitions.
+            if (FetchRequest.isValidBrokerId(replicaId) || (delayed.isIdle() && !awaitsStore)) {
+                delayed.wake();
+            }
+        });
     }
 
     /** Records that are not in memory would block the event loop when they are sent. A disk worker loads them first. */

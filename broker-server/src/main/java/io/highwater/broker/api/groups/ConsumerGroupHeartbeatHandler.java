@@ -18,10 +18,12 @@ import org.jspecify.annotations.Nullable;
 final class ConsumerGroupHeartbeatHandler implements ApiHandler<ConsumerGroupHeartbeatRequestData> {
     private final GroupCoordination groups;
     private final ConsumerProtocol protocol;
+    private final HeartbeatPace pace;
 
-    ConsumerGroupHeartbeatHandler(GroupCoordination groups, ConsumerProtocol protocol) {
+    ConsumerGroupHeartbeatHandler(GroupCoordination groups, ConsumerProtocol protocol, HeartbeatPace pace) {
         this.groups = groups;
         this.protocol = protocol;
+        this.pace = pace;
     }
 
     @Override
@@ -31,6 +33,8 @@ final class ConsumerGroupHeartbeatHandler implements ApiHandler<ConsumerGroupHea
                     .setErrorCode(Errors.UNSUPPORTED_VERSION.code())
                     .setErrorMessage(Errors.UNSUPPORTED_VERSION.message()));
         }
-        return GroupApi.answer(groups.consumerGroupHeartbeat(GroupApi.caller(request), body));
+        return GroupApi.answer(groups.consumerGroupHeartbeat(GroupApi.caller(request), body)
+                .thenApply(response -> response.setHeartbeatIntervalMs(
+                        pace.intervalMs(body.groupId(), response.heartbeatIntervalMs()))));
     }
 }

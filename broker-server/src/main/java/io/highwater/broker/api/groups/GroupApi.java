@@ -65,7 +65,8 @@ public final class GroupApi {
             ControlPlane controlPlane,
             boolean consumerProtocolAllowed,
             StateTopics stateTopics,
-            StopNotice notice) {
+            StopNotice notice,
+            HeartbeatPace pace) {
         Supplier<ClusterImage> image = controlPlane::image;
         PartitionsPerRequest named = new PartitionsPerRequest(image);
         ConsumerProtocol protocol = new ConsumerProtocol(image, consumerProtocolAllowed);
@@ -90,7 +91,7 @@ public final class GroupApi {
                         ApiKeys.HEARTBEAT,
                         HeartbeatRequestData.class,
                         AccessRule.group(AclOperation.READ, HeartbeatRequestData::groupId),
-                        new HeartbeatHandler(groups))
+                        pace::answer)
                 .handle(
                         ApiKeys.LEAVE_GROUP,
                         LeaveGroupRequestData.class,
@@ -147,7 +148,7 @@ public final class GroupApi {
                         ConsumerGroupHeartbeatRequestData.class,
                         AccessRule.group(AclOperation.READ, ConsumerGroupHeartbeatRequestData::groupId)
                                 .and(AccessRule.all(body -> toDescribe(body.subscribedTopicNames()))),
-                        admission.before(new ConsumerGroupHeartbeatHandler(groups, protocol)))
+                        admission.before(new ConsumerGroupHeartbeatHandler(groups, protocol, pace)))
                 .handle(
                         ApiKeys.CONSUMER_GROUP_DESCRIBE,
                         ConsumerGroupDescribeRequestData.class,

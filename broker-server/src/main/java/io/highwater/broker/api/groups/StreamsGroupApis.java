@@ -33,7 +33,8 @@ public final class StreamsGroupApis {
             StateLimit limit,
             Supplier<ClusterImage> image,
             TopicAutoCreation creation,
-            boolean allowed) {
+            boolean allowed,
+            HeartbeatPace pace) {
         BooleanSupplier enabled = () -> allowed && image.get().finalizedFeature(FEATURE) >= 1;
         GroupAdmission admission = new GroupAdmission(limit, groups, image);
         router.handle(
@@ -42,7 +43,7 @@ public final class StreamsGroupApis {
                         GroupApi.when(
                                 enabled,
                                 AccessRule.group(AclOperation.READ, StreamsGroupHeartbeatRequestData::groupId)),
-                        new StreamsGroupHeartbeatHandler(groups, new StreamsTopics(creation), admission))
+                        new StreamsGroupHeartbeatHandler(groups, new StreamsTopics(creation), admission, pace))
                 .handle(
                         ApiKeys.STREAMS_GROUP_DESCRIBE,
                         StreamsGroupDescribeRequestData.class,

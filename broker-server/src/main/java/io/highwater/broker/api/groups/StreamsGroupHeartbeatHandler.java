@@ -4,6 +4,7 @@ import io.highwater.broker.api.ApiHandler;
 import io.highwater.broker.api.ApiRequest;
 import io.highwater.controlplane.access.Access;
 import io.highwater.coordination.group.GroupCoordination;
+import io.highwater.coordination.group.StreamsHeartbeat;
 import io.highwater.coordination.group.TopologyLimits;
 import io.vertx.core.Future;
 import java.util.List;
@@ -25,11 +26,14 @@ final class StreamsGroupHeartbeatHandler implements ApiHandler<StreamsGroupHeart
     private final GroupCoordination groups;
     private final StreamsTopics topics;
     private final GroupAdmission admission;
+    private final HeartbeatPace pace;
 
-    StreamsGroupHeartbeatHandler(GroupCoordination groups, StreamsTopics topics, GroupAdmission admission) {
+    StreamsGroupHeartbeatHandler(
+            GroupCoordination groups, StreamsTopics topics, GroupAdmission admission, HeartbeatPace pace) {
         this.groups = groups;
         this.topics = topics;
         this.admission = admission;
+        this.pace = pace;
     }
 
     @Override
@@ -56,8 +60,15 @@ final class StreamsGroupHeartbeatHandler implements ApiHandler<StreamsGroupHeart
                 request,
                 body,
                 () -> GroupApi.answer(groups.streamsGroupHeartbeat(GroupApi.caller(request), body)
+                        .thenApply(heartbeat -> paced(body.groupId(), heartbeat))
                         .thenApplyAsync(
                                 heartbeat -> topics.createMissing(request, heartbeat), request.authorizerThreads())));
+    }
+
+    private StreamsHeartbeat paced(String group, StreamsHeartbeat heartbeat) {
+        StreamsGroupHeartbeatResponseData response = heartbeat.response();
+        response.setHeartbeatIntervalMs(pace.intervalMs(group, response.heartbeatIntervalMs()));
+        return heartbeat;
     }
 
     private static List<String> topicsOf(StreamsGroupHeartbeatRequestData body) {

@@ -193,6 +193,12 @@ final class ShareFetchOperation {
                     read.whenRemoteHasRecords(this);
                 }
             }
+            boolean awaitsStore = reads.stream().anyMatch(SharePartitionRead::awaitsStore);
+            request.whenFollowed().accept(() -> {
+                if (delayed.isIdle() && !awaitsStore) {
+                    endWait();
+                }
+            });
             if (!mayWait) {
                 delayed.wake();
             }

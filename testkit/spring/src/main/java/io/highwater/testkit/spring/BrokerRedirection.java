@@ -8,6 +8,8 @@ import java.lang.instrument.Instrumentation;
 import java.lang.instrument.UnmodifiableClassException;
 import java.lang.invoke.MethodHandles;
 import java.net.URL;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Loads Spring's broker classes with {@link RedirectedMethods}, or says that Kafka will run. Any thread. */
@@ -16,6 +18,8 @@ final class BrokerRedirection {
     private static final String KRAFT = "org.springframework.kafka.test.EmbeddedKafkaKraftBroker";
     private static final String ZOOKEEPER = "org.springframework.kafka.test.EmbeddedKafkaZKBroker";
     private static final ClassLoader LOADER = BrokerRedirection.class.getClassLoader();
+
+    private static final List<String> WARNINGS = new ArrayList<>();
 
     private static boolean isDone;
 
@@ -40,6 +44,12 @@ final class BrokerRedirection {
                     BROKER + "$1"); // up to Spring Kafka 3.0, the package has only this class and its inner ones
         }
         isDone = true;
+    }
+
+    /** Once tests run: Surefire 2 puts what is printed before that into a file. */
+    static synchronized void printWarnings() {
+        WARNINGS.forEach(SpringBrokerCalls::warn);
+        WARNINGS.clear();
     }
 
     /** @param neighbour a class of the same package, without which the JVM lets nobody define one there */
@@ -70,7 +80,7 @@ final class BrokerRedirection {
                     .getMethod("install")
                     .invoke(null);
             jvm.redefineClasses(new ClassDefinition(LOADER.loadClass(name), changed));
-            System.err.println("WARNING: " + name
+            WARNINGS.add(name
                     + " was loaded before Highwater. Brokers that have already started are Apache Kafka's");
         } catch (ReflectiveOperationException
                 | UnmodifiableClassException
@@ -85,6 +95,6 @@ final class BrokerRedirection {
     }
 
     private static void warn(String reason) {
-        System.err.println("WARNING: Apache Kafka serves Spring's embedded Kafka, not Highwater: " + reason);
+        WARNINGS.add("Apache Kafka serves Spring's embedded Kafka, not Highwater: " + reason);
     }
 }

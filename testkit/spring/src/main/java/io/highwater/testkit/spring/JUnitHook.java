@@ -21,6 +21,7 @@ public final class JUnitHook implements TestExecutionListener {
     /** Lets the brokers' process start while JUnit, Spring and earlier tests are busy. */
     @Override
     public void testPlanExecutionStarted(TestPlan plan) {
+        BrokerRedirection.printWarnings();
         if (plan.countTestIdentifiers(JUnitHook::needsBroker) > 0) {
             SpringBrokerCalls.prepare();
         }

@@ -12,6 +12,7 @@ final class SpringHook implements ContextCustomizerFactory {
     public @Nullable ContextCustomizer createContextCustomizer(
             Class<?> testClass, List<ContextConfigurationAttributes> unused) {
         BrokerRedirection.install();
+        BrokerRedirection.printWarnings();
         return null;
     }
 }

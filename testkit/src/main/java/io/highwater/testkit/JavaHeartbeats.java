@@ -1,0 +1,73 @@
+package io.highwater.testkit;
+
+import java.lang.reflect.Field;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Lets the Java consumers in the test's JVM send their next heartbeat now (ADR 49). With the classic protocol, they send
+ * nothing to their coordinator for a whole interval after each rebalance, so no response could tell them of the next.
+ * They are of the project's kafka-clients, whose fields have had these names since 2.1. Any thread; never waits.
+ */
+final class JavaHeartbeats {
+    private static final String THREAD = "kafka-coordinator-heartbeat-thread | ";
+    private static final AtomicBoolean HAS_FAILED = new AtomicBoolean();
+
+    private static volatile Consumer<String> inJvmOfTest = JavaHeartbeats::sendHere;
+
+    private JavaHeartbeats() {}
+
+    /** For the {@link ChildJvm}, whose consumers run in its parent. */
+    static void forwardTo(Consumer<String> parent) {
+        inJvmOfTest = parent;
+    }
+
+    /** A group of this name in another cluster gets a heartbeat too, which changes nothing. */
+    static void send(String group) {
+        inJvmOfTest.accept(group);
+    }
+
+    private static void sendHere(String group) {
+        ThreadGroup root = Thread.currentThread().getThreadGroup();
+        while (root.getParent() != null) {
+            root = root.getParent();
+        }
+        Thread[] threads = new Thread[2 * root.activeCount()];
+        for (int i = root.enumerate(threads) - 1; i >= 0; i--) {
+            if (threads[i].getName().equals(THREAD + group)) {
+                expireTimer(threads[i]);
+            }
+        }
+    }
+
+    /** Without the consumer's locks, which it holds while it polls. A race only loses this heartbeat, or adds one. */
+    private static void expireTimer(Thread heartbeats) {
+        try {
+            Object coordinator = field(heartbeats, "this$0");
+            Object timer = field(field(coordinator, "heartbeat"), "heartbeatTimer");
+            timer.getClass().getMethod("reset", long.class).invoke(timer, 0L);
+            Object sockets = field(field(coordinator, "client"), "client");
+            sockets.getClass().getMethod("wakeup").invoke(sockets); // unlike the consumer's, it makes no call throw
+        } catch (ReflectiveOperationException | RuntimeException e) {
+            if (!HAS_FAILED.getAndSet(true)) {
+                LoggerFactory.getLogger(JavaHeartbeats.class)
+                        .warn(
+                                "With this kafka-clients, a rebalance waits for heartbeats, as in Kafka: {}",
+                                e.toString());
+            }
+        }
+    }
+
+    private static Object field(Object owner, String name) throws ReflectiveOperationException {
+        for (Class<?> type = owner.getClass(); type != null; type = type.getSuperclass()) {
+            for (Field field : type.getDeclaredFields()) {
+                if (field.getName().equals(name)) {
+                    field.setAccessible(true);
+                    return field.get(owner);
+                }
+            }
+        }
+        throw new NoSuchFieldException(name + " of " + owner.getClass().getName());
+    }
+}
