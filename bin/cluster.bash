@@ -196,6 +196,14 @@ PROPERTIES
 
 # ---- commands ----
 
+# The nodes of a demo or lesson are never busy. For them, the optimizing compiler would need more CPU than it saves.
+prepare_nodes() {
+    prepare
+    flags cluster
+    use_archive
+    if [ -e "$dir/demo-pid" ] || grep -qsx lesson=yes "$dir/cluster"; then jvm=("$java" -XX:TieredStopAtLevel=1 "${jvm[@]:1}"); fi
+}
+
 # Starts node ID and returns as soon as pid_of can find it, or when it has ended.
 launch() { # ID [OPTION]...
     local node=$dir/node-$1 id=$1 pid tries
@@ -282,9 +290,7 @@ up() {
     for ((id = 1; id <= count; id++)); do
         if [ ! -e "$dir/node-$id/server.properties" ]; then write_settings "$id" "$count"; fi
     done
-    prepare
-    flags cluster
-    use_archive
+    prepare_nodes
     for ((id = 1; id <= count; id++)); do launch "$id" ${first[@]+"${first[@]}"}; done
     for ((id = 1; id <= count; id++)); do await_ready "$id"; done
     rm -f "$dir/new"
@@ -398,7 +404,7 @@ cluster() {
         stop) pid=$(running "$what"); kill -CONT "$pid"; kill "$pid"; await_gone "$what" "$pid" ;;
         pause) pid=$(running "$what"); kill -STOP "$pid" ;;
         resume) pid=$(running "$what"); kill -CONT "$pid" ;;
-        start) check_id "$what"; prepare; flags cluster; use_archive; launch "$what"; await_ready "$what" ;;
+        start) check_id "$what"; prepare_nodes; launch "$what"; await_ready "$what" ;;
         user) secure || die "users are for secure clusters: highwater cluster up --secure"
             [[ $what =~ ^[A-Za-z0-9._-]+$ ]] ||
                 wrong_usage "a user has a name of letters, digits, dots, dashes, not '$what'"

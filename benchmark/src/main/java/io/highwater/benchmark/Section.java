@@ -2,6 +2,7 @@ package io.highwater.benchmark;
 
 import io.highwater.benchmark.load.AddBrokerLoad;
 import io.highwater.benchmark.load.MeasuredLoad;
+import io.highwater.benchmark.load.StartLoad;
 import io.highwater.benchmark.measure.Alternation;
 import io.highwater.benchmark.nodes.ClusterPlan;
 import io.highwater.benchmark.nodes.MeasuredCluster;
@@ -40,6 +41,7 @@ record Section(String name, int nodes, boolean tls, boolean freshNodes, List<Sce
                 Map.of("log.flush.scheduler.interval.ms", 200, "log.flush.interval.ms", Long.MAX_VALUE);
             case DiskSections.OVERLOAD -> Map.of("log.retention.check.interval.ms", 1_000);
             case Sections.ADD_BROKER -> AddBrokerLoad.nodeSettings();
+            case Sections.START, Sections.WAITS -> StartLoad.NODE_SETTINGS;
             case FleetSection.NAME -> FleetSection.NODE_SETTINGS;
             default -> Map.of();
         };

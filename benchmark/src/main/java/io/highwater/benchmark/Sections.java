@@ -14,6 +14,7 @@ import io.highwater.benchmark.load.GrowingPartitions;
 import io.highwater.benchmark.load.GrowingProducerIds;
 import io.highwater.benchmark.load.GrowingSegments;
 import io.highwater.benchmark.load.GrowthLoad;
+import io.highwater.benchmark.load.IdleConsumerLoad;
 import io.highwater.benchmark.load.PipelineLoad;
 import io.highwater.benchmark.load.PlainReplication;
 import io.highwater.benchmark.load.PlanLoad;
@@ -37,6 +38,8 @@ import java.util.stream.Stream;
  * @param size the factor for what grows
  */
 record Sections(double length, double size) {
+    static final String START = "start";
+    static final String WAITS = "waits";
     static final String COLD_DISK = "cold-disk";
     static final String HUNG_DISK = "hung-disk";
     static final String VERIFY = "verify";
@@ -100,11 +103,24 @@ record Sections(double length, double size) {
                         false,
                         List.of(new Scenario("directory", "2.6 GB", new Alternation(0, 0, 1, 0), VerifyLoad::new))),
                 new Section(
-                        "start",
+                        START,
                         1,
                         false,
                         true,
-                        List.of(new Scenario("empty", "first record", repeated(5), StartLoad::new))),
+                        List.of(
+                                new Scenario("empty", "first record", repeated(5), cluster -> new StartLoad(cluster, false)),
+                                new Scenario(
+                                        "small",
+                                        "one core, 256 MiB, read by a group",
+                                        repeated(5),
+                                        cluster -> new StartLoad(cluster, true)))),
+                new Section(
+                        WAITS,
+                        1,
+                        false,
+                        false,
+                        List.of(new Scenario(
+                                "idle-consumer", "an idle consumer", new Alternation(1, 0, (int) Math.ceil(9 * length), 0), IdleConsumerLoad::new))),
                 new Section("failover", 3, false, false, failovers()),
                 new Section(
                         HUNG_DISK,

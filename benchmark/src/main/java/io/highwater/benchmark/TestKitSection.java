@@ -31,7 +31,8 @@ record TestKitSection(double length, Path project, Path logs, ProgressLines prog
             new Scenario("JUnit", "PlainTest", "PlainTest"),
             new Scenario("Spring Boot", "SpringTest", "SpringTest"),
             new Scenario("JUnit, three brokers", "ThreeBrokersTest", "ThreeBrokersTest"),
-            new Scenario("JUnit, @HighwaterCluster", "PlainTest", "KitTest"));
+            new Scenario("JUnit, @HighwaterCluster", "PlainTest", "KitTest"),
+            new Scenario("a second member", "SecondMemberTest", "SecondMemberTest"));
 
     /** With its test class for each product. */
     private record Scenario(String name, String onKafka, String onHighwater) {}
@@ -55,7 +56,7 @@ record TestKitSection(double length, Path project, Path logs, ProgressLines prog
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         String classPath = Files.readString(project.resolve("target/" + product + "/classpath"))
                 .strip();
-        String runs = test.equals("ResetTest") ? "1" : Integer.toString(RUNS_IN_JVM);
+        String runs = List.of("ResetTest", "SecondMemberTest").contains(test) ? "1" : Integer.toString(RUNS_IN_JVM);
         Turn turn = new Turn();
         for (String line : run(List.of(java, "-cp", classPath, "com.example.shop.Timing", test, runs))) {
             String[] parts = line.split("\t", -1);

@@ -57,9 +57,14 @@ public final class MeasuredNode {
         workspace.run(withSettings(product.format()), log);
     }
 
-    public synchronized void start() throws IOException {
+    public void start() throws IOException {
+        start(List.of());
+    }
+
+    /** @param wrapper a command that runs the node in its own place, as {@code env} does */
+    public synchronized void start(List<String> wrapper) throws IOException {
         Thread owner = Thread.currentThread();
-        process = workspace.start(withSettings(product.start()), log);
+        process = workspace.start(withSettings(product.after(wrapper).start()), log);
         process.onExit(() -> interruptIfCrashed(owner));
     }
 

@@ -20,10 +20,10 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
  * {@code highwater train}: starts a broker in a temporary directory, writes and reads a record, and stops. The launcher
- * runs this once with {@code -XX:ArchiveClassesAtExit} to create the class archive for later starts.
+ * runs this once to create the class archive or the AOT cache for later starts.
  */
 final class TrainCommand implements Command {
-    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2); // it also runs in an emulator
 
     @Override
     public int run(Arguments arguments) throws Exception {
