@@ -95,6 +95,9 @@ public final class Broker {
     /** The same if there is no other broker. Only matters if the controller does not respond. */
     private static final long LEAVE_ALONE_WAIT_MS = 2_000;
 
+    /** From Java 22 on, zstd needs half a second to load. That should delay neither a start nor a later request. */
+    private static final long CODECS_AFTER_MS = 5_000;
+
     private final BrokerConfig config;
     private final String origin;
     private final StopRequest stopRequest;
@@ -314,6 +317,10 @@ public final class Broker {
                 startOnlyController(node);
             }
             readiness.setReady();
+            if (Codecs.areInstalled()) {
+                node.vertx()
+                        .setTimer(CODECS_AFTER_MS, id -> StartSteps.runAside(() -> Codecs.loadAll(config.logDirs())));
+            }
             String otlpUrl = config.getString("highwater.metrics.otlp.url");
             if (otlpUrl != null) {
                 node.metrics().sendMetersTo(otlpUrl);

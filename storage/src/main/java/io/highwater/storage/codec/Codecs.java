@@ -1,5 +1,6 @@
 package io.highwater.storage.codec;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
@@ -72,9 +73,20 @@ public final class Codecs {
      * @param ownFolders where the node may write, in case the usual places do not work
      */
     public static void loadIfInDoubt(List<Path> ownFolders) {
-        if (NativeCodec.isAnyConfigured() || !LibraryFolders.isUsable(LibraryFolders.temporary())) {
+        if (!areInstalled()
+                && (NativeCodec.isAnyConfigured() || !LibraryFolders.isUsable(LibraryFolders.temporary()))) {
             loadAll(ownFolders);
         }
+    }
+
+    /** Whether system properties name the files of the native libraries, as in the image, so that none is unpacked. */
+    public static boolean areInstalled() {
+        String snappy = System.getProperty("org.xerial.snappy.lib.path");
+        String zstd = System.getProperty("ZstdNativePath");
+        return snappy != null
+                && zstd != null
+                && new File(snappy, System.mapLibraryName("snappyjava")).canRead()
+                && new File(zstd).canRead();
     }
 
     /** Loads all codecs now, and logs each one that does not work. */
