@@ -111,6 +111,58 @@ class LauncherTest {
         assertThat(bash("ls | grep -v '^classes-1-' | grep classes").lines()).containsExactlyInAnyOrder(others);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "25, start, A=1, aot",
+        "26, cluster, JAVA_OPTS=-Dname=agent, aot",
+        "25, start, CLASSPATH=plugin.jar, aot",
+        "21, start, A=1, jsa",
+        "25, tool, A=1, jsa",
+        "25, start, KAFKA_OPTS=-javaagent:exporter.jar, jsa",
+        "25, start, JAVA_TOOL_OPTIONS=-agentlib:jdwp, jsa",
+        "25, start, JMX_PORT=9999, jsa",
+        "25, start, JAVA_OPTS=--add-opens=java.base/java.lang=ALL-UNNAMED, jsa",
+        "25, start, JAVA_OPTS=-XX:+UseZGC, jsa",
+        "25, start, HIGHWATER_HEAP=64m, jsa"
+    })
+    void aNodeGetsAnAotCacheWhereTheJvmAcceptsOne(int java, String command, String variable, String kind)
+            throws Exception {
+        assertThat(bash(asJava(java) + "export " + variable + "; flags " + command + "; archive_path"))
+                .endsWith("." + kind);
+    }
+
+    @Test
+    void aDamagedAotCacheIsMadeAgain() throws Exception {
+        String use = TRAINING + """
+            archive_kind=aot
+            fake_java() { for word; do case $word in -XX:AOTC*=*) echo classes > "${word#*=}" ;; esac; done; }
+            use_archive; echo "${jvm[*]}"; ls
+            """;
+        bash(use + "printf cla > \"$(archive_path)\"");
+
+        assertThat(bash(use)).contains("is damaged", "making", "-XX:AOTCache=").doesNotContain(".conf");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "25, KAFKA_OPTS=-XX:MaxRAMFraction=2, true",
+        "25, JAVA_TOOL_OPTIONS=-XX:-UseBiasedLocking, true",
+        "25, KAFKA_OPTS=-XX:MaxRAMPercentage=50, false",
+        "25, KAFKA_OPTS=-XX:+Typo, false",
+        "17, KAFKA_OPTS=-XX:MaxRAMFraction=2, false"
+    })
+    void anOptionThatJava25HasRemovedDoesNotStopANode(int java, String variable, boolean isIgnored) throws Exception {
+        String output = bash(asJava(java) + "export " + variable + "; flags start; echo \"${jvm[*]}\"");
+
+        assertThat(output.contains("no longer has")).isEqualTo(isIgnored);
+        assertThat(output.contains("-XX:+IgnoreUnrecognizedVMOptions")).isEqualTo(isIgnored);
+    }
+
+    private static String asJava(int version) {
+        return "echo 1 > built; dist=$PWD; export HIGHWATER_HEAP=1g; about_java() { echo 'JAVA_VERSION=\"" + version
+                + "\"'; }; ";
+    }
+
     @Test
     void aWrongOptionLeavesNoMark() throws Exception {
         assertThat(bash(TRAINING + "jvm+=(-Xtypo); use_archive; ls")).doesNotContain(".failed");
