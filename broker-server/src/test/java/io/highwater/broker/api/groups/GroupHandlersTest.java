@@ -346,8 +346,8 @@ class GroupHandlersTest {
                 .setRebalanceTimeoutMs(120_000)
                 .setSubscribedTopicNames(List.of("orders"))
                 .setTopicPartitions(List.of());
-        ConsumerGroupHeartbeatHandler handler =
-                new ConsumerGroupHeartbeatHandler(groups, new ConsumerProtocol(() -> image, true));
+        ConsumerGroupHeartbeatHandler handler = new ConsumerGroupHeartbeatHandler(
+                groups, new ConsumerProtocol(() -> image, true), new HeartbeatPace(false, groups, (ms, task) -> {}));
 
         ConsumerGroupHeartbeatResponseData without =
                 ask(ConsumerGroupHeartbeatResponseData.class, ApiKeys.CONSUMER_GROUP_HEARTBEAT, 1, handler, request);
