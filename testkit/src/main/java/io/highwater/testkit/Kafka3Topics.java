@@ -1,9 +1,7 @@
 package io.highwater.testkit;
 
 import io.vertx.core.Future;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
@@ -46,14 +44,16 @@ final class Kafka3Topics {
             create.topics()
                     .forEach(topic -> rename(
                             topic.configs(),
-                            config -> namesFor(config.name(), config.value()),
+                            config -> config.name(),
+                            config -> config.value(),
                             (config, name) -> config.duplicate().setName(name)));
         } else if (request instanceof AlterConfigsRequestData alter) {
             alter.resources().stream()
                     .filter(resource -> isTopic(resource.resourceType()))
                     .forEach(topic -> rename(
                             topic.configs(),
-                            config -> namesFor(config.name(), config.value()),
+                            config -> config.name(),
+                            config -> config.value(),
                             (config, name) -> config.duplicate().setName(name)));
         } else if (request instanceof IncrementalAlterConfigsRequestData alter) {
             alter.resources().stream()
@@ -79,7 +79,8 @@ final class Kafka3Topics {
     private static void renameChanges(Collection<AlterableConfig> changes) {
         rename(
                 changes,
-                change -> namesFor(change.name(), change.value()),
+                AlterableConfig::name,
+                AlterableConfig::value,
                 (change, name) -> change.duplicate().setName(name));
         List<String> names = changes.stream().map(AlterableConfig::name).toList();
         if (names.contains(SEGMENT_BYTES) && !names.contains(SMALL_SEGMENT_BYTES)) {
@@ -89,21 +90,20 @@ final class Kafka3Topics {
 
     /** A name that the request has itself wins over one that stands in for another. */
     private static <T> void rename(
-            Collection<T> entries, Function<T, List<String>> namesOf, BiFunction<T, String, T> copyNamed) {
-        List<T> given = List.copyOf(entries);
-        Map<String, T> standIns = new HashMap<>();
-        List<String> taken = new ArrayList<>();
-        for (T entry : given) {
-            List<String> names = namesOf.apply(entry);
-            if (names.size() == 1 && copyNamed.apply(entry, names.get(0)).equals(entry)) {
-                taken.addAll(names);
-            } else {
+            Collection<T> entries,
+            Function<T, String> nameOf,
+            Function<T, @Nullable String> valueOf,
+            BiFunction<T, String, T> copyNamed) {
+        List<String> given = entries.stream().map(nameOf).toList();
+        for (T entry : List.copyOf(entries)) {
+            List<String> names = namesFor(nameOf.apply(entry), valueOf.apply(entry));
+            if (!names.contains(nameOf.apply(entry))) {
                 entries.remove(entry);
-                names.forEach(name -> standIns.put(name, copyNamed.apply(entry, name)));
+                names.stream()
+                        .filter(name -> !given.contains(name))
+                        .forEach(name -> entries.add(copyNamed.apply(entry, name)));
             }
         }
-        taken.forEach(standIns::remove);
-        entries.addAll(standIns.values());
     }
 
     private static void showSmallSegments(List<DescribeConfigsResponseData.DescribeConfigsResourceResult> settings) {

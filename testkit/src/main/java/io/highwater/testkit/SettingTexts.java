@@ -7,6 +7,7 @@ import java.io.UncheckedIOException;
 import java.net.URI;
 import java.util.Map;
 import java.util.Properties;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -14,7 +15,9 @@ import java.util.regex.Pattern;
 /** Reads the settings that a {@link HighwaterCluster} names. */
 final class SettingTexts {
     private static final Pattern PAIR = Pattern.compile("\\s*([^\\s:=#!]+)\\s*=\\s*(.*)", Pattern.DOTALL);
-    private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9_.-]*");
+
+    /** Unlike the first word in a line of a certificate, or of a login module's configuration. */
+    private static final Pattern NAME = Pattern.compile("listeners|port|listener\\.name\\..+|[a-z]+(\\.[a-z0-9_-]+)+");
 
     /** One that neither continues a line nor escapes a separator, as in a path or a regular expression. */
     private static final Pattern PLAIN_BACKSLASH = Pattern.compile("\\\\(?![\r\n:= ])");
@@ -32,21 +35,26 @@ final class SettingTexts {
             throw new IllegalArgumentException("a setting must be name=value, not '" + text + "'");
         }
         Matcher pair = PAIR.matcher(text);
-        if (pair.matches() && PLAIN_BACKSLASH.matcher(text).find()) {
-            return Map.of(pair.group(1), pair.group(2));
+        if (!pair.matches()) {
+            return asLines(text);
         }
+        Set<String> names = asLines(text.replace("\\u", "")).keySet(); // a path may look like a wrong escape
+        boolean isOneValue = names.size() == 1
+                ? PLAIN_BACKSLASH.matcher(text).find()
+                : names.stream()
+                        .anyMatch(name -> !name.equals(pair.group(1))
+                                && !NAME.matcher(name).matches());
+        return isOneValue ? Map.of(pair.group(1), pair.group(2)) : asLines(text);
+    }
+
+    private static Map<String, String> asLines(String text) {
         Properties lines = new Properties();
         try {
             lines.load(new StringReader(text));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        boolean isOneValue = pair.matches()
-                && lines.stringPropertyNames().stream()
-                        .anyMatch(name -> !name.equals(pair.group(1))
-                                && !(NAME.matcher(name).matches()
-                                        && (name.contains(".") || name.equals("listeners") || name.equals("port"))));
-        return isOneValue ? Map.of(pair.group(1), pair.group(2)) : asMap(lines);
+        return asMap(lines);
     }
 
     /** @param location a URL, or a resource with or without {@code classpath:} */

@@ -1,7 +1,6 @@
 package io.highwater.testkit;
 
 import io.highwater.broker.api.ApiRequest;
-import io.highwater.broker.api.groups.HeartbeatPace;
 import io.highwater.broker.boot.Broker;
 import io.highwater.broker.boot.NodeInspection;
 import io.highwater.broker.boot.StartRefusedException;
@@ -505,8 +504,7 @@ public final class TestBroker {
             return withFaults.get();
         }
         var response = network.members().watch(id, request, this::mayCloseConnections, withFaults);
-        if (Boolean.parseBoolean(
-                settings.getOrDefault(HeartbeatPace.SETTING, "").strip())) {
+        if (TestSettings.hasFastRebalances(settings)) {
             new WaitingMembers(this, network.members(), network.clock()).onRequest(request.body(), response);
         }
         return response;

@@ -43,10 +43,13 @@ final class TestSettings {
         settings.put("group.initial.rebalance.delay.ms", "0");
         settings.put("group.streams.initial.rebalance.delay.ms", "0");
         settings.put(HeartbeatPace.SETTING, "true");
-        for (String group : List.of("group.consumer.", "group.share.", "group.streams.")) {
+        if (hasFastRebalances(given)) {
             // Otherwise a member that joins within a second of another one gets its partitions after that second.
-            settings.put(
-                    group + "assignment.interval.ms", given.getOrDefault(group + "min.assignment.interval.ms", "0"));
+            for (String group : List.of("group.consumer.", "group.share.", "group.streams.")) {
+                settings.put(
+                        group + "assignment.interval.ms",
+                        given.getOrDefault(group + "min.assignment.interval.ms", "0"));
+            }
         }
         settings.put("highwater.http.port", "-1");
         // A leader stays where a test has seen it, and moves do not depend on how full the machine's disk is.
@@ -72,6 +75,11 @@ final class TestSettings {
         }
         settings.putAll(given);
         return settings;
+    }
+
+    static boolean hasFastRebalances(Map<String, String> given) {
+        return Boolean.parseBoolean(
+                given.getOrDefault(HeartbeatPace.SETTING, "true").strip());
     }
 
     /** {@code num.partitions}. */

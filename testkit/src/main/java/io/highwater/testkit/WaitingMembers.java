@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
@@ -30,7 +29,7 @@ record WaitingMembers(TestBroker coordinator, MemberConnections connections, Sch
     /** A client's request has reached the broker. */
     void onRequest(ApiMessage request, Future<?> response) {
         if (request instanceof JoinGroupRequestData join) {
-            hurry(GroupType.CLASSIC, join.groupId(), response::isComplete, FIRST_PAUSE_MS);
+            whileWaiting(join.groupId(), response, FIRST_PAUSE_MS);
         } else if (request instanceof LeaveGroupRequestData leave) {
             response.onComplete(left -> clock.execute(() -> JavaHeartbeats.send(leave.groupId())));
         } else if (request instanceof ConsumerGroupHeartbeatRequestData beat && beat.memberEpoch() == 0) {
@@ -40,30 +39,38 @@ record WaitingMembers(TestBroker coordinator, MemberConnections connections, Sch
         }
     }
 
-    /** No request of such a member stays open. So this goes on until all that had ended before it count as ended. */
-    private void onFirstHeartbeat(GroupType type, String group) {
-        long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(MemberConnections.GONE_MS + 2 * MAX_PAUSE_MS);
-        hurry(type, group, () -> System.nanoTime() - endNanos > 0, FIRST_PAUSE_MS);
+    private void whileWaiting(String group, Future<?> join, long pauseMs) {
+        after(pauseMs, () -> {
+            if (!join.isComplete()) {
+                JavaHeartbeats.send(group);
+                removeEnded(GroupType.CLASSIC, group);
+                whileWaiting(group, join, Math.min(2 * pauseMs, MAX_PAUSE_MS));
+            }
+        });
     }
 
-    private void hurry(GroupType type, String group, BooleanSupplier isOver, long pauseMs) {
+    /** No request of such a member stays open. The second look finds those that have ended just before it came. */
+    private void onFirstHeartbeat(GroupType type, String group) {
+        after(0, () -> removeEnded(type, group));
+        after(MemberConnections.GONE_MS, () -> removeEnded(type, group));
+    }
+
+    private void after(long pauseMs, Runnable step) {
         var unused = clock.schedule(
                 () -> {
-                    if (isOver.getAsBoolean() || !coordinator.isRunning()) {
-                        return;
+                    if (coordinator.isRunning()) {
+                        step.run();
                     }
-                    if (type == GroupType.CLASSIC) {
-                        JavaHeartbeats.send(group);
-                    }
-                    List<Member> ended = connections.takeEnded(group, coordinator.id());
-                    if (!ended.isEmpty()) {
-                        Threads.create("highwater-testkit-leave", () -> remove(type, ended))
-                                .start();
-                    }
-                    hurry(type, group, isOver, Math.min(2 * pauseMs, MAX_PAUSE_MS));
                 },
                 pauseMs,
                 TimeUnit.MILLISECONDS);
+    }
+
+    private void removeEnded(GroupType type, String group) {
+        List<Member> ended = connections.takeEnded(group, coordinator.id());
+        if (!ended.isEmpty()) {
+            Threads.create("highwater-testkit-leave", () -> remove(type, ended)).start();
+        }
     }
 
     private void remove(GroupType type, List<Member> ended) {

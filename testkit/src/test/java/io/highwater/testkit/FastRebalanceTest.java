@@ -1,6 +1,7 @@
 package io.highwater.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.highwater.broker.api.groups.HeartbeatPace;
@@ -9,7 +10,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.MemberDescription;
+import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor.Subscription;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
@@ -17,10 +20,13 @@ import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.JoinGroupRequestData.JoinGroupRequestProtocol;
 import org.apache.kafka.common.message.JoinGroupResponseData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -105,6 +111,51 @@ class FastRebalanceTest {
     }
 
     @Test
+    void librdkafkaIsAnsweredInAGroupWhoseSessionsAreUnknown() throws IOException {
+        try (var other = connect("any");
+                var classic = connect("librdkafka")) {
+            joinWithEpochs(other, "both", "other", null);
+            var join = join("both").setProtocolType("consumer");
+            join.protocols()
+                    .forEach(protocol -> protocol.setMetadata(Utils.toArray(
+                            ConsumerProtocol.serializeSubscription(new Subscription(List.of("orders"))))));
+            var joined = (JoinGroupResponseData) classic.ask(join, JOIN_VERSION).data();
+
+            var response = classic.ask(
+                    new HeartbeatRequestData()
+                            .setGroupId("both")
+                            .setMemberId(joined.memberId())
+                            .setGenerationId(joined.generationId()),
+                    3);
+
+            assertThat(response.errorCounts().keySet()).isSubsetOf(Errors.NONE, Errors.REBALANCE_IN_PROGRESS);
+        }
+    }
+
+    /** Kafka Streams waits two intervals for it. */
+    @Test
+    void aMissingSourceTopicKeepsKafkasInterval() throws IOException {
+        var part = new StreamsGroupHeartbeatRequestData.Subtopology()
+                .setSubtopologyId("0")
+                .setSourceTopics(List.of("missing"));
+        try (var member = connect("any")) {
+            var response = (StreamsGroupHeartbeatResponseData) member.ask(new StreamsGroupHeartbeatRequestData()
+                            .setGroupId("streams")
+                            .setMemberId("member")
+                            .setProcessId("process")
+                            .setRebalanceTimeoutMs(LONG_MS)
+                            .setActiveTasks(List.of())
+                            .setStandbyTasks(List.of())
+                            .setWarmupTasks(List.of())
+                            .setTopology(
+                                    new StreamsGroupHeartbeatRequestData.Topology().setSubtopologies(List.of(part))))
+                    .data();
+
+            assertThat(response.heartbeatIntervalMs()).isEqualTo(5_000);
+        }
+    }
+
+    @Test
     void theIntervalOfTheConsumerProtocolIsShort() throws IOException {
         try (var member = connect("any")) {
             assertThat(joinWithEpochs(member, "short", "member", null).heartbeatIntervalMs())
@@ -148,9 +199,16 @@ class FastRebalanceTest {
                 joinWithEpochs(ending, "mixed", "ended", null);
             }
 
-            joinWithEpochs(next, "mixed", "next", null);
+            Await.until(
+                    () -> {
+                        // Again and again, because the broker may notice the closed connection only after a join.
+                        assertThatCode(() -> joinWithEpochs(next, "mixed", "next", null))
+                                .doesNotThrowAnyException();
+                        return !membersOf("mixed").contains("ended");
+                    },
+                    Await.TIMEOUT,
+                    () -> "it is still a member");
 
-            Await.until(() -> !membersOf("mixed").contains("ended"), Await.TIMEOUT, () -> "it is still a member");
             assertThat(membersOf("mixed")).containsExactlyInAnyOrder("connected", "static", "next");
         }
     }

@@ -27,6 +27,7 @@ class SettingTextsTest {
                 "",
                 "# a comment",
                 "num.partitions=3\nlisteners: PLAINTEXT://localhost:0\r\n! a comment\nport=0\n",
+                "a.path=C:\\\\temp\nlistener.name.EXTERNAL.ssl.client.auth=none",
                 "listeners=PLAINTEXT\\://localhost\\:0",
                 "super.users=User:a;\\\n    User:b",
                 "sasl.jaas.config: Module required user=\"a\";"

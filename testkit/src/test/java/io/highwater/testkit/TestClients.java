@@ -61,7 +61,7 @@ final class TestClients {
                 "readers-of-" + topic + "-" + System.nanoTime(),
                 "auto.offset.reset",
                 "earliest",
-                "fetch.max.wait.ms", // closing waits for the last fetch
+                "fetch.max.wait.ms",
                 20);
         List<String> values = new ArrayList<>();
         try (KafkaConsumer<String, String> consumer =

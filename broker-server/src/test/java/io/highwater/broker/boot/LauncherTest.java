@@ -120,6 +120,7 @@ class LauncherTest {
         "25, tool, A=1, jsa",
         "25, start, KAFKA_OPTS=-javaagent:exporter.jar, jsa",
         "25, start, JAVA_TOOL_OPTIONS=-agentlib:jdwp, jsa",
+        "25, start, JAVA_OPTS=-Xshare:auto, jsa",
         "25, start, JMX_PORT=9999, jsa",
         "25, start, JAVA_OPTS=--add-opens=java.base/java.lang=ALL-UNNAMED, jsa",
         "25, start, JAVA_OPTS=-XX:+UseZGC, jsa",

@@ -22,7 +22,7 @@ class RepeatedRequestsTest {
     }
 
     @Test
-    void aConsumerThatAsksForMetadataStillClosesAtOnce() {
+    void oneKindDoesNotPauseAnother() {
         repeated.endsWait(ApiKeys.METADATA.id, START_NANOS);
 
         assertThat(repeated.endsWait(ApiKeys.FETCH.id, START_NANOS)).isTrue();

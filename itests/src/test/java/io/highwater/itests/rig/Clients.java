@@ -88,7 +88,7 @@ public final class Clients {
             String servers, String topic, Map<String, String> settings) {
         List<ConsumerRecord<String, String>> records = new ArrayList<>();
         Map<String, String> all = new HashMap<>(settings);
-        all.putIfAbsent("fetch.max.wait.ms", "10"); // closing waits for the last fetch
+        all.putIfAbsent("fetch.max.wait.ms", "10"); // with Kafka, closing waits for the last fetch
         try (KafkaConsumer<String, String> consumer = consumer(servers, all)) {
             List<TopicPartition> partitions = new ArrayList<>();
             for (PartitionInfo info : consumer.partitionsFor(topic)) {

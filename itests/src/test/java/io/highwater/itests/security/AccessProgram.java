@@ -67,7 +67,7 @@ final class AccessProgram {
         Properties all = new Properties();
         all.putAll(settings);
         all.put("group.id", "readers");
-        all.put("fetch.max.wait.ms", "10"); // closing waits for the last fetch
+        all.put("fetch.max.wait.ms", "10"); // with Kafka, closing waits for the last fetch
         try (KafkaConsumer<String, String> consumer =
                 new KafkaConsumer<>(all, new StringDeserializer(), new StringDeserializer())) {
             List<TopicPartition> partitions = List.of(new TopicPartition(topic, 0));

@@ -97,9 +97,12 @@ public final class HeartbeatPace {
         }
 
         Future<HeartbeatResponseData> begin() {
-            long sessionMs = groups.history().sessionTimeoutMs(body.groupId(), body.memberId());
+            long holdMs = Math.min(MAX_HOLD_MS, groups.history().sessionTimeoutMs(body.groupId(), body.memberId()) / 3);
+            if (holdMs < CHECK_MS) { // unknown while the group is loaded, and in a group of the consumer protocol
+                return Future.succeededFuture(unchanged);
+            }
             Runnable release = () -> response.tryComplete(unchanged);
-            delays.after(Math.min(MAX_HOLD_MS, sessionMs / 3), release);
+            delays.after(holdMs, release);
             request.whenFollowed().accept(release);
             request.whenAbandoned().accept(release);
             delays.after(CHECK_MS, this::check);

@@ -16,6 +16,7 @@ import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.StreamsGroupHeartbeatResponse.Status;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,9 +66,14 @@ final class StreamsGroupHeartbeatHandler implements ApiHandler<StreamsGroupHeart
                                 heartbeat -> topics.createMissing(request, heartbeat), request.authorizerThreads())));
     }
 
+    /** Kafka Streams gives up on a missing source topic after two intervals, so that one stays as it is. */
     private StreamsHeartbeat paced(String group, StreamsHeartbeat heartbeat) {
         StreamsGroupHeartbeatResponseData response = heartbeat.response();
-        response.setHeartbeatIntervalMs(pace.intervalMs(group, response.heartbeatIntervalMs()));
+        if (response.status() == null
+                || response.status().stream()
+                        .noneMatch(each -> each.statusCode() == Status.MISSING_SOURCE_TOPICS.code())) {
+            response.setHeartbeatIntervalMs(pace.intervalMs(group, response.heartbeatIntervalMs()));
+        }
         return heartbeat;
     }
 
