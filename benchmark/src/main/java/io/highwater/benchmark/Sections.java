@@ -108,7 +108,8 @@ record Sections(double length, double size) {
                         false,
                         true,
                         List.of(
-                                new Scenario("empty", "first record", repeated(5), cluster -> new StartLoad(cluster, false)),
+                                new Scenario(
+                                        "empty", "first record", repeated(5), cluster -> new StartLoad(cluster, false)),
                                 new Scenario(
                                         "small",
                                         "one core, 256 MiB, read by a group",
@@ -120,7 +121,10 @@ record Sections(double length, double size) {
                         false,
                         false,
                         List.of(new Scenario(
-                                "idle-consumer", "an idle consumer", new Alternation(1, 0, (int) Math.ceil(9 * length), 0), IdleConsumerLoad::new))),
+                                "idle-consumer",
+                                "an idle consumer",
+                                new Alternation(1, 0, (int) Math.ceil(9 * length), 0),
+                                IdleConsumerLoad::new))),
                 new Section("failover", 3, false, false, failovers()),
                 new Section(
                         HUNG_DISK,

@@ -32,7 +32,8 @@ public final class IdleConsumerLoad implements MeasuredLoad {
         Consumer<byte[], byte[]> consumer =
                 cluster.clients().consumer(Map.of("group.id", "idle-" + groups++, "auto.offset.reset", "earliest"));
         consumer.subscribe(List.of(topic.name()));
-        MeasuredLoad.expect("records read", 1, consumer.poll(Duration.ofMinutes(1)).count());
+        MeasuredLoad.expect(
+                "records read", 1, consumer.poll(Duration.ofMinutes(1)).count());
 
         consumer.poll(LAST_POLL);
         double endOffsetsMs = ms(() -> consumer.endOffsets(List.of(new TopicPartition(topic.name(), 0))));

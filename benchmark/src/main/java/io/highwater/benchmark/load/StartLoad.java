@@ -100,7 +100,8 @@ public final class StartLoad implements MeasuredLoad {
         settings.putAll(Map.of("group.id", "readers", "auto.offset.reset", "earliest"));
         var consumer = cluster.clients().consumer(settings);
         consumer.subscribe(List.of(TOPIC));
-        MeasuredLoad.expect("records read", 1, consumer.poll(Duration.ofMinutes(1)).count());
+        MeasuredLoad.expect(
+                "records read", 1, consumer.poll(Duration.ofMinutes(1)).count());
     }
 
     private void verifyRecord() throws Exception {

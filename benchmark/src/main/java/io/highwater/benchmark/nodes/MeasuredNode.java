@@ -61,7 +61,7 @@ public final class MeasuredNode {
         start(List.of());
     }
 
-    /** @param wrapper a command that runs the node in its own place, as {@code env} does */
+    /** Through a command that runs the node in its own place, as {@code env} does. */
     public synchronized void start(List<String> wrapper) throws IOException {
         Thread owner = Thread.currentThread();
         process = workspace.start(withSettings(product.after(wrapper).start()), log);

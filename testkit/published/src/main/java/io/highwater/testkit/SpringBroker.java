@@ -60,7 +60,8 @@ record SpringBroker(Object instance) {
 
     /** Spring adds topics only if the field for its server is set. It gets an empty object, which nothing uses. */
     void setStarted(boolean started) {
-        ReflectionUtils.setField(serverField(), instance, started ? new ObjenesisStd().newInstance(serverType()) : null);
+        ReflectionUtils.setField(
+                serverField(), instance, started ? new ObjenesisStd().newInstance(serverType()) : null);
     }
 
     Class<?> serverType() {

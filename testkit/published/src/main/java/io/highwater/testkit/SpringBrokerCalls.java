@@ -101,7 +101,8 @@ public final class SpringBrokerCalls {
             if (isOfBusyPort(refusal)) {
                 throw refusal;
             }
-            return "which has refused to start: " + String.valueOf(refusal.getMessage()).split("\\R\\s+at ", 2)[0];
+            return "which has refused to start: "
+                    + String.valueOf(refusal.getMessage()).split("\\R\\s+at ", 2)[0];
         }
     }
 

@@ -29,8 +29,7 @@ record SpringConnection(HighwaterCluster wanted) implements ContextCustomizer {
     static final String BEAN = "highwaterTestCluster";
 
     /** Spring Boot's, and the one that tests written for Spring's embedded broker refer to. */
-    private static final List<String> PROPERTIES =
-            List.of(AddressProperties.OF_BOOT, AddressProperties.BROKERS);
+    private static final List<String> PROPERTIES = List.of(AddressProperties.OF_BOOT, AddressProperties.BROKERS);
 
     /** Spring Boot's interface for the connection: the name from version 4 on, and the one before. */
     private static final List<String> CONNECTIONS = List.of(

@@ -80,8 +80,7 @@ final class BrokerRedirection {
                     .getMethod("install")
                     .invoke(null);
             jvm.redefineClasses(new ClassDefinition(LOADER.loadClass(name), changed));
-            WARNINGS.add(name
-                    + " was loaded before Highwater. Brokers that have already started are Apache Kafka's");
+            WARNINGS.add(name + " was loaded before Highwater. Brokers that have already started are Apache Kafka's");
         } catch (ReflectiveOperationException
                 | UnmodifiableClassException
                 | UnsupportedOperationException
