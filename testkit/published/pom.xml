@@ -164,39 +164,25 @@
                 </excludes>
               </artifactSet>
               <relocations>
-                <!-- The excluded names are system properties that users set for a broker. Those of Netty are renamed,
-                     because users set them for their application's Netty, and Vert.x would change them. -->
-                <relocation>
-                  <pattern>org.apache.kafka</pattern>
-                  <shadedPattern>${shaded}.org.apache.kafka</shadedPattern>
-                  <excludes>
-                    <exclude>org.apache.kafka.allowed.login.modules</exclude>
-                    <exclude>org.apache.kafka.disallowed.login.modules</exclude>
-                    <exclude>org.apache.kafka.automatic.config.providers</exclude>
-                    <exclude>org.apache.kafka.sasl.oauthbearer.allowed.files</exclude>
-                    <exclude>org.apache.kafka.sasl.oauthbearer.allowed.urls</exclude>
-                  </excludes>
-                </relocation>
-                <relocation>
-                  <pattern>org.jose4j</pattern>
-                  <shadedPattern>${shaded}.org.jose4j</shadedPattern>
-                  <excludes>
-                    <exclude>org.jose4j.json.internal.MaxLengthForBigInteger</exclude>
-                    <exclude>org.jose4j.jws.default-allow-none</exclude>
-                    <exclude>org.jose4j.jws.getPayload-skip-verify</exclude>
-                    <exclude>org.jose4j.jws.use-legacy-rsapss-alg-names</exclude>
-                    <exclude>org.jose4j.zip.decompress-max-bytes</exclude>
-                  </excludes>
-                </relocation>
+                <!-- System properties that users set for a broker keep their names: the first match wins, and excludes
+                     would slow the build down by minutes. Those of Netty are renamed, because users set them for their
+                     application's Netty, and Vert.x would change them. -->
+                <relocation><pattern>org.apache.kafka.allowed.login.modules</pattern><shadedPattern>org.apache.kafka.allowed.login.modules</shadedPattern></relocation>
+                <relocation><pattern>org.apache.kafka.disallowed.login.modules</pattern><shadedPattern>org.apache.kafka.disallowed.login.modules</shadedPattern></relocation>
+                <relocation><pattern>org.apache.kafka.automatic.config.providers</pattern><shadedPattern>org.apache.kafka.automatic.config.providers</shadedPattern></relocation>
+                <relocation><pattern>org.apache.kafka.sasl.oauthbearer.allowed</pattern><shadedPattern>org.apache.kafka.sasl.oauthbearer.allowed</shadedPattern></relocation>
+                <relocation><pattern>org.jose4j.json.internal.MaxLengthForBigInteger</pattern><shadedPattern>org.jose4j.json.internal.MaxLengthForBigInteger</shadedPattern></relocation>
+                <relocation><pattern>org.jose4j.jws.default-allow-none</pattern><shadedPattern>org.jose4j.jws.default-allow-none</shadedPattern></relocation>
+                <relocation><pattern>org.jose4j.jws.getPayload-skip-verify</pattern><shadedPattern>org.jose4j.jws.getPayload-skip-verify</shadedPattern></relocation>
+                <relocation><pattern>org.jose4j.jws.use-legacy-rsapss-alg-names</pattern><shadedPattern>org.jose4j.jws.use-legacy-rsapss-alg-names</shadedPattern></relocation>
+                <relocation><pattern>org.jose4j.zip.decompress-max-bytes</pattern><shadedPattern>org.jose4j.zip.decompress-max-bytes</shadedPattern></relocation>
                 <!-- See the package io.highwater.testkit.zstd. -->
-                <relocation>
-                  <pattern>com.github.luben.zstd</pattern>
-                  <shadedPattern>io.highwater.testkit.zstd</shadedPattern>
-                  <includes>
-                    <include>com.github.luben.zstd.*BufferPool</include>
-                    <include>com.github.luben.zstd.*StreamNoFinalizer</include>
-                  </includes>
-                </relocation>
+                <relocation><pattern>com.github.luben.zstd.BufferPool</pattern><shadedPattern>io.highwater.testkit.zstd.BufferPool</shadedPattern></relocation>
+                <relocation><pattern>com.github.luben.zstd.RecyclingBufferPool</pattern><shadedPattern>io.highwater.testkit.zstd.RecyclingBufferPool</shadedPattern></relocation>
+                <relocation><pattern>com.github.luben.zstd.ZstdInputStreamNoFinalizer</pattern><shadedPattern>io.highwater.testkit.zstd.ZstdInputStreamNoFinalizer</shadedPattern></relocation>
+                <relocation><pattern>com.github.luben.zstd.ZstdOutputStreamNoFinalizer</pattern><shadedPattern>io.highwater.testkit.zstd.ZstdOutputStreamNoFinalizer</shadedPattern></relocation>
+                <relocation><pattern>org.apache.kafka</pattern><shadedPattern>${shaded}.org.apache.kafka</shadedPattern></relocation>
+                <relocation><pattern>org.jose4j</pattern><shadedPattern>${shaded}.org.jose4j</shadedPattern></relocation>
                 <relocation><pattern>META-INF/vertx/vertx-version</pattern><shadedPattern>META-INF/highwater/vertx-version</shadedPattern></relocation>
                 <relocation><pattern>net.jpountz</pattern><shadedPattern>${shaded}.net.jpountz</shadedPattern></relocation>
                 <relocation><pattern>io.netty</pattern><shadedPattern>${shaded}.io.netty</shadedPattern></relocation>

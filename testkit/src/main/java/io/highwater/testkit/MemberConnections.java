@@ -149,7 +149,7 @@ final class MemberConnections {
         }
         use.isSpared |= GroupMessages.leavesOrIsStatic(request.body());
         if (!waitsOnPurpose(request) && use.unanswered++ == 0) {
-            use.waitsSinceMs = nowMs.getAsLong() + (HeartbeatPace.mayHold(request) ? HeartbeatPace.MAX_HOLD_MS : 0);
+            use.waitsSinceMs = nowMs.getAsLong() + morePatienceMs(request);
         }
         if (isNew) {
             request.client().closed().onComplete(ended -> onClosed(id, brokerMayClose.getAsBoolean()));
@@ -193,6 +193,14 @@ final class MemberConnections {
         while (closed.size() > MAX_CLOSED_MEMBERS) {
             closed.remove(closed.keySet().iterator().next());
         }
+    }
+
+    /** How much longer than {@link #LATE_MS} a client may wait for this response without timing out. */
+    private static long morePatienceMs(ApiRequest request) {
+        if (request.api() == ApiKeys.CONSUMER_GROUP_HEARTBEAT) {
+            return HeartbeatPace.MIN_INTERVAL_MS - LATE_MS;
+        }
+        return HeartbeatPace.mayHold(request) ? HeartbeatPace.HOLD_MS : 0;
     }
 
     private static boolean waitsOnPurpose(ApiRequest request) {

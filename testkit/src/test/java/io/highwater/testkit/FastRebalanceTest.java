@@ -30,6 +30,7 @@ import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The intervals and sessions here are so long that a test fails if it waits for one. */
@@ -64,7 +65,7 @@ class FastRebalanceTest {
     void theHeartbeatOfLibrdkafkaIsHeldUntilAnotherMemberJoins(String software) throws IOException {
         try (var first = connect(software);
                 var second = connect(software)) {
-            HeartbeatRequestData heartbeat = becomeStable(first, software);
+            HeartbeatRequestData heartbeat = becomeStable(first, join(software));
             long startNanos = System.nanoTime();
             RequestHeader held = first.send(heartbeat, 3);
             for (int i = 0; i < 20; i++) {
@@ -76,16 +77,17 @@ class FastRebalanceTest {
             if (!first.receive(held).errorCounts().containsKey(Errors.REBALANCE_IN_PROGRESS)) {
                 assertThat(Duration.ofNanos(System.nanoTime() - startNanos))
                         .as("only the end of the hold, on a machine that has stalled, gives no error")
-                        .isGreaterThan(Duration.ofMillis(HeartbeatPace.MAX_HOLD_MS - 100));
+                        .isGreaterThan(Duration.ofMillis(HeartbeatPace.HOLD_MS - 100));
             }
         }
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"apache-kafka-java", "sarama", "kafka-python", "unknown"})
-    void thoseOfOtherClientsAreNotHeld(String software) throws IOException {
+    @CsvSource({"apache-kafka-java, 600000", "sarama, 600000", "kafka-python, 600000", "librdkafka, 29000"})
+    void thoseOfOtherClientsAndOfShortSessionsAreNotHeld(String software, int sessionMs) throws IOException {
         try (var member = connect(software)) {
-            HeartbeatRequestData heartbeat = becomeStable(member, software);
+            HeartbeatRequestData heartbeat =
+                    becomeStable(member, join(software + sessionMs).setSessionTimeoutMs(sessionMs));
 
             assertTimeoutPreemptively(Await.TIMEOUT, () -> {
                 for (int i = 0; i < 50; i++) {
@@ -98,7 +100,7 @@ class FastRebalanceTest {
     @Test
     void aHeldHeartbeatDelaysNoRequestBehindIt() throws IOException {
         try (var member = connect("librdkafka")) {
-            HeartbeatRequestData heartbeat = becomeStable(member, "followed");
+            HeartbeatRequestData heartbeat = becomeStable(member, join("followed"));
             RequestHeader header = member.send(heartbeat, 3);
 
             assertTimeoutPreemptively(Await.TIMEOUT, () -> {
@@ -159,7 +161,7 @@ class FastRebalanceTest {
     void theIntervalOfTheConsumerProtocolIsShort() throws IOException {
         try (var member = connect("any")) {
             assertThat(joinWithEpochs(member, "short", "member", null).heartbeatIntervalMs())
-                    .isBetween(50, 500);
+                    .isBetween(100, 3_000);
         }
     }
 
@@ -176,7 +178,7 @@ class FastRebalanceTest {
     @Test
     void aNewMemberDoesNotWaitForOneThatHasEndedWithoutLeaving() throws IOException {
         try (var ending = connect("any")) {
-            becomeStable(ending, "ended");
+            becomeStable(ending, join("ended"));
         }
 
         try (var next = connect("any")) {
@@ -261,9 +263,10 @@ class FastRebalanceTest {
     }
 
     /** Returns the heartbeat of the only member. */
-    private static HeartbeatRequestData becomeStable(BrokerSocket socket, String group) throws IOException {
-        var joined =
-                (JoinGroupResponseData) socket.ask(join(group), JOIN_VERSION).data();
+    private static HeartbeatRequestData becomeStable(BrokerSocket socket, JoinGroupRequestData join)
+            throws IOException {
+        String group = join.groupId();
+        var joined = (JoinGroupResponseData) socket.ask(join, JOIN_VERSION).data();
         var sync = new SyncGroupRequestData()
                 .setGroupId(group)
                 .setMemberId(joined.memberId())

@@ -20,18 +20,20 @@ import org.jspecify.annotations.Nullable;
 public final class HeartbeatPace {
     public static final String SETTING = "highwater.group.fast.rebalance.enable";
 
-    /** The longest time for which a response is held: librdkafka's default interval, after which it sends the next. */
-    public static final long MAX_HOLD_MS = 3_000;
+    /** Just under librdkafka's default interval. It skips a heartbeat that is due while the last has no response. */
+    public static final long HOLD_MS = 2_900;
+
+    /** With a shorter session, a member could not afford to skip one. */
+    private static final long MIN_SESSION_MS = 30_000;
 
     /** How often a held heartbeat looks at its group. */
     private static final long CHECK_MS = 50;
 
-    private static final int KAFKAS_INTERVAL_MS = 5_000;
+    /** Java's consumer sends no faster. For librdkafka, the interval is also the timeout of a heartbeat. */
+    public static final long MIN_INTERVAL_MS = 100;
 
-    /** As long as an idle fetch waits, so that an idle consumer sends less than twice as many requests. */
-    private static final int STEADY_INTERVAL_MS = 500;
-
-    private static final int MIN_INTERVAL_MS = 50;
+    /** So a steady member sends less than twice as many heartbeats as with Kafka's 5 s. */
+    private static final long MAX_INTERVAL_MS = 3_000;
 
     private final boolean isFast;
     private final GroupCoordination groups;
@@ -45,14 +47,14 @@ public final class HeartbeatPace {
 
     /**
      * The interval for a member of a consumer or streams group. It is short after a change, because members then wait
-     * for each other, and more changes often follow. It grows to the configured one, unless that is Kafka's default.
+     * for each other, and more changes often follow. It is never longer than the configured one.
      */
     int intervalMs(String group, int configuredMs) {
         if (!isFast) {
             return configuredMs;
         }
-        long afterChangeMs = Math.max(MIN_INTERVAL_MS, groups.history().msSinceChange(group) / 4);
-        return (int) Math.min(afterChangeMs, configuredMs == KAFKAS_INTERVAL_MS ? STEADY_INTERVAL_MS : configuredMs);
+        long afterChangeMs = Math.max(MIN_INTERVAL_MS, groups.history().msSinceChange(group) / 8);
+        return (int) Math.min(afterChangeMs, Math.min(MAX_INTERVAL_MS, configuredMs));
     }
 
     /**
@@ -97,12 +99,12 @@ public final class HeartbeatPace {
         }
 
         Future<HeartbeatResponseData> begin() {
-            long holdMs = Math.min(MAX_HOLD_MS, groups.history().sessionTimeoutMs(body.groupId(), body.memberId()) / 3);
-            if (holdMs < CHECK_MS) { // unknown while the group is loaded, and in a group of the consumer protocol
+            // It is unknown while the group is loaded, and in a group of the consumer protocol.
+            if (groups.history().sessionTimeoutMs(body.groupId(), body.memberId()) < MIN_SESSION_MS) {
                 return Future.succeededFuture(unchanged);
             }
             Runnable release = () -> response.tryComplete(unchanged);
-            delays.after(holdMs, release);
+            delays.after(Math.max(1, HOLD_MS - delays.msSince(request.arrivalNanos())), release);
             request.whenFollowed().accept(release);
             request.whenAbandoned().accept(release);
             delays.after(CHECK_MS, this::check);
