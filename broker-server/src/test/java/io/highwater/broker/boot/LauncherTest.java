@@ -159,6 +159,15 @@ class LauncherTest {
         assertThat(output.contains("-XX:+IgnoreUnrecognizedVMOptions")).isEqualTo(isIgnored);
     }
 
+    @ParameterizedTest
+    @CsvSource({"touch demo-pid, true", "echo lesson=yes > cluster, true", "echo nodes=3 > cluster, false"})
+    void onlyTheNodesOfADemoOrLessonRunWithoutTheOptimizingCompiler(String setUp, boolean isQuick) throws Exception {
+        String options = bash(asJava(17) + setUp + "; dir=$PWD; prepare() { :; }; use_archive() { :; };"
+                + " prepare_nodes; echo \"${jvm[*]}\"");
+
+        assertThat(options.contains("-XX:TieredStopAtLevel=1")).isEqualTo(isQuick);
+    }
+
     private static String asJava(int version) {
         return "echo 1 > built; dist=$PWD; export HIGHWATER_HEAP=1g; about_java() { echo 'JAVA_VERSION=\"" + version
                 + "\"'; }; ";
