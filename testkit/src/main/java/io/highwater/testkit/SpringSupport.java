@@ -26,8 +26,10 @@ interface SpringSupport {
             return Optional.empty();
         }
         try {
-            return Optional.of((SpringSupport)
-                    Class.forName(implementation).getDeclaredConstructor().newInstance());
+            return Optional.of(Class.forName(implementation)
+                    .asSubclass(SpringSupport.class)
+                    .getDeclaredConstructor()
+                    .newInstance());
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException(e);
         }
