@@ -5,8 +5,7 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.serialization.StringDeserializer;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.Test;
 import org.springframework.kafka.test.EmbeddedKafkaBroker;
 import org.springframework.kafka.test.context.EmbeddedKafka;
 
@@ -15,9 +14,14 @@ import org.springframework.kafka.test.context.EmbeddedKafka;
 class SecondMemberTest {
     private static final Duration POLL = Duration.ofMillis(10);
 
-    @ParameterizedTest
-    @ValueSource(strings = {"classic", "consumer"})
-    void getsAPartition(String protocol, EmbeddedKafkaBroker cluster) {
+    /** Not a parameterized test, to which Spring does not give its broker. */
+    @Test
+    void getsAPartition(EmbeddedKafkaBroker cluster) {
+        measure("classic", cluster);
+        measure("consumer", cluster);
+    }
+
+    private static void measure(String protocol, EmbeddedKafkaBroker cluster) {
         Map<String, Object> settings = Map.of(
                 "bootstrap.servers", cluster.getBrokersAsString(), "group.id", protocol, "group.protocol", protocol);
         try (var first = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
