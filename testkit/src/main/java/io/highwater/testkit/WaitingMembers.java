@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Shortens the wait of a member that joins a group of one broker: the others send their heartbeats at once, and those
+ * Shortens the wait of a member that joins a group at this coordinator: the others send their heartbeats at once, and those
  * that have ended without leaving are removed. While nobody joins, such a member stays until its session ends, because
  * it may only be cut off by a proxy of the test. Any thread.
  */

@@ -99,7 +99,7 @@ public final class HeartbeatPace {
         }
 
         Future<HeartbeatResponseData> begin() {
-            // It is unknown while the group is loaded, and in a group of the consumer protocol.
+            // The session timeout is unknown while the group is loaded, and in a group of the consumer protocol.
             if (groups.history().sessionTimeoutMs(body.groupId(), body.memberId()) < MIN_SESSION_MS) {
                 return Future.succeededFuture(unchanged);
             }
