@@ -6,6 +6,7 @@ import io.highwater.broker.limits.memory.MemoryPool.Holding;
 import io.highwater.broker.metrics.NetworkMetrics;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import org.jspecify.annotations.Nullable;
 
@@ -17,10 +18,10 @@ final class FrameMemory {
     /** A frame of up to this size does not count, so that heartbeats never wait. */
     static final int FREE_BYTES = 4 << 10;
 
-    /** Netty's pool can need twice the size of a larger frame, so it is used only while memory is plentiful. */
+    /** Netty's pool can need twice the size of a larger frame, so such a frame goes there only if there is room to spare. */
     private static final int MAX_ALWAYS_POOLED_BYTES = 1 << 20;
 
-    private static final int PLENTIFUL_PART = 4;
+    private static final int PLENTIFUL_PART = 16;
 
     private final NetworkMetrics metrics;
     private final Runnable retry;
@@ -74,8 +75,16 @@ final class FrameMemory {
     }
 
     ByteBuf newBuffer(ByteBufAllocator ofChannel, int frameBytes) {
-        boolean isPooled = frameBytes <= MAX_ALWAYS_POOLED_BYTES || pool.usedBytes() < pool.maxBytes() / PLENTIFUL_PART;
+        boolean isPooled = frameBytes <= MAX_ALWAYS_POOLED_BYTES
+                || pool.usedBytes() < pool.maxBytes() / PLENTIFUL_PART
+                || isHalfIdle(ofChannel);
         return (isPooled ? ofChannel : UnpooledByteBufAllocator.DEFAULT).directBuffer(frameBytes, frameBytes);
+    }
+
+    /** After a peak, one small buffer keeps each chunk of Netty's pool alive. No budget counts that memory. */
+    private static boolean isHalfIdle(ByteBufAllocator allocator) {
+        return allocator instanceof PooledByteBufAllocator pooled
+                && pooled.pinnedDirectMemory() < pooled.metric().usedDirectMemory() / 2;
     }
 
     /** The frame is complete, and takes its memory along. */
