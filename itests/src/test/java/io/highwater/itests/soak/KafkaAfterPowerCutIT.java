@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsOptions;
@@ -38,6 +38,9 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>Kafka must have each acknowledged record and offset, and show no aborted record. It has one node, or three with
  * {@code -Dhighwater.cuts.nodes=3}.
+ *
+ * <p>The cut always comes within an open transaction. One that is decided and lacks markers could hang: Kafka 4.4.0 skips
+ * the markers of partitions without a leader (KAFKA-20734), and they have none for a moment while it starts.
  */
 @Tag("long")
 class KafkaAfterPowerCutIT {
@@ -49,11 +52,14 @@ class KafkaAfterPowerCutIT {
     /** So large that each log rolls before the cut. */
     private static final String VALUE = "x".repeat(20_000);
 
+    /** An even number, so the last of them commits. */
+    private static final long ENDED_TRANSACTIONS = 40;
+
     /** The keys of the records that a consumer must get, by partition and offset. */
     private final Map<String, String> acknowledged = new ConcurrentHashMap<>();
 
     private final Set<String> aborted = ConcurrentHashMap.newKeySet();
-    private final AtomicLong committedOffset = new AtomicLong();
+    private final AtomicBoolean isLastTransactionOpen = new AtomicBoolean();
 
     @Test
     void kafkaHasEachAcknowledgedRecordAndOffsetAndNoAbortedRecord(
@@ -69,6 +75,7 @@ class KafkaAfterPowerCutIT {
             }
 
             try (Admin admin = Admin.create(client)) {
+                cluster.awaitBrokers(admin); // so that each partition has a leader for its marker
                 abortOpenTransaction(client);
                 Map<String, String> stored = readAll(client);
                 var offsets = admin.listConsumerGroupOffsets(
@@ -77,8 +84,8 @@ class KafkaAfterPowerCutIT {
                 assertThat(stored).containsAllEntriesOf(acknowledged);
                 assertThat(stored.values()).doesNotHaveDuplicates().doesNotContainAnyElementsOf(aborted);
                 assertThat(offsets.get().values())
-                        .singleElement()
-                        .matches(found -> found.offset() >= committedOffset.get());
+                        .extracting(OffsetAndMetadata::offset)
+                        .containsExactly(ENDED_TRANSACTIONS);
             }
             System.out.printf("Kafka on %d nodes has all %d acknowledged records%n", NODES, acknowledged.size());
         }
@@ -99,7 +106,7 @@ class KafkaAfterPowerCutIT {
             var load = CompletableFuture.runAsync(() -> write(plain, transactional));
             Conditions.await("enough is acknowledged")
                     .failFast("the load has ended", load::isDone)
-                    .until(() -> committedOffset.get() >= 40);
+                    .untilTrue(isLastTransactionOpen);
             cluster.nodes().forEach(NodeProcess::pause);
             Random random = new Random();
             for (NodeProcess node : cluster.nodes()) {
@@ -112,36 +119,47 @@ class KafkaAfterPowerCutIT {
         }
     }
 
-    /** Commits and aborts in turn, beside plain writes, until a producer is closed. */
-    @SuppressWarnings("removal") // a group without members has no metadata to ask for
+    /** Aborts and commits in turn, and then stays in one transaction until a producer is closed. */
     private void write(KafkaProducer<String, String> plain, KafkaProducer<String, String> transactional) {
-        for (long round = 1; ; round++) {
-            Map<String, String> written = new HashMap<>();
+        for (long round = 1; round <= ENDED_TRANSACTIONS; round++) {
             transactional.beginTransaction();
-            for (TopicPartition partition : PARTITIONS) {
-                String key = round + " to " + partition;
-                var unused = plain.send(record(partition, "plain " + key), (stored, error) -> {
-                    if (error == null) {
-                        acknowledged.put(place(stored), "plain " + key);
-                    }
-                });
-                try {
-                    written.put(place(transactional.send(record(partition, key)).get()), key);
-                } catch (InterruptedException | ExecutionException e) {
-                    throw new IllegalStateException(e);
-                }
-            }
+            Map<String, String> written = writeRound(round, plain, transactional);
             if (round % 2 == 1) {
                 aborted.addAll(written.values());
                 transactional.abortTransaction();
             } else {
-                transactional.sendOffsetsToTransaction(
-                        Map.of(PARTITIONS.get(0), new OffsetAndMetadata(round)), new ConsumerGroupMetadata("group"));
                 transactional.commitTransaction();
                 acknowledged.putAll(written);
-                committedOffset.set(round);
             }
         }
+        transactional.beginTransaction();
+        for (long round = ENDED_TRANSACTIONS + 1; ; round++) {
+            aborted.addAll(writeRound(round, plain, transactional).values());
+            isLastTransactionOpen.set(true);
+        }
+    }
+
+    /** Each producer writes to each partition, and the transaction gets an offset. Returns the transaction's keys. */
+    @SuppressWarnings("removal") // a group without members has no metadata to ask for
+    private Map<String, String> writeRound(
+            long round, KafkaProducer<String, String> plain, KafkaProducer<String, String> transactional) {
+        Map<String, String> written = new HashMap<>();
+        for (TopicPartition partition : PARTITIONS) {
+            String key = round + " to " + partition;
+            var unused = plain.send(record(partition, "plain " + key), (stored, error) -> {
+                if (error == null) {
+                    acknowledged.put(place(stored), "plain " + key);
+                }
+            });
+            try {
+                written.put(place(transactional.send(record(partition, key)).get()), key);
+            } catch (InterruptedException | ExecutionException e) {
+                throw new IllegalStateException(e);
+            }
+        }
+        transactional.sendOffsetsToTransaction(
+                Map.of(PARTITIONS.get(0), new OffsetAndMetadata(round)), new ConsumerGroupMetadata("group"));
+        return written;
     }
 
     private static void abortOpenTransaction(Map<String, Object> client) {
