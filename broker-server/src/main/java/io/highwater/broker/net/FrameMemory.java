@@ -18,9 +18,10 @@ final class FrameMemory {
     /** A frame of up to this size does not count, so that heartbeats never wait. */
     static final int FREE_BYTES = 4 << 10;
 
-    /** Netty's pool can need twice the size of a larger frame, so such a frame goes there only if there is room to spare. */
+    /** Netty's pool can need twice the size of a larger frame, so that may grow the pool only while memory is plentiful. */
     private static final int MAX_ALWAYS_POOLED_BYTES = 1 << 20;
 
+    /** Frames within this part of their budget can cost twice their size. With a quarter, a small node runs out. */
     private static final int PLENTIFUL_PART = 16;
 
     private final NetworkMetrics metrics;
@@ -75,16 +76,28 @@ final class FrameMemory {
     }
 
     ByteBuf newBuffer(ByteBufAllocator ofChannel, int frameBytes) {
-        boolean isPooled = frameBytes <= MAX_ALWAYS_POOLED_BYTES
-                || pool.usedBytes() < pool.maxBytes() / PLENTIFUL_PART
-                || isHalfIdle(ofChannel);
-        return (isPooled ? ofChannel : UnpooledByteBufAllocator.DEFAULT).directBuffer(frameBytes, frameBytes);
+        if (frameBytes <= MAX_ALWAYS_POOLED_BYTES || pool.usedBytes() < pool.maxBytes() / PLENTIFUL_PART) {
+            return ofChannel.directBuffer(frameBytes, frameBytes);
+        }
+        ByteBuf reused = ofChannel instanceof PooledByteBufAllocator netty ? inIdleRoom(netty, frameBytes) : null;
+        return reused != null ? reused : UnpooledByteBufAllocator.DEFAULT.directBuffer(frameBytes, frameBytes);
     }
 
-    /** After a peak, one small buffer keeps each chunk of Netty's pool alive. No budget counts that memory. */
-    private static boolean isHalfIdle(ByteBufAllocator allocator) {
-        return allocator instanceof PooledByteBufAllocator pooled
-                && pooled.pinnedDirectMemory() < pooled.metric().usedDirectMemory() / 2;
+    /**
+     * After a peak, small buffers keep chunks of Netty's pool alive, and no budget counts their idle room. Only trying
+     * shows whether this thread's arena has enough of it in one piece. Null if the pool would grow.
+     */
+    private static @Nullable ByteBuf inIdleRoom(PooledByteBufAllocator netty, int bytes) {
+        if (bytes > netty.metric().chunkSize()) {
+            return null;
+        }
+        long before = netty.metric().usedDirectMemory();
+        ByteBuf buffer = netty.directBuffer(bytes, bytes);
+        if (netty.metric().usedDirectMemory() <= before) {
+            return buffer;
+        }
+        buffer.release(); // which frees the new chunk
+        return null;
     }
 
     /** The frame is complete, and takes its memory along. */
