@@ -75,7 +75,8 @@ class KafkaAfterPowerCutIT {
             }
 
             try (Admin admin = Admin.create(client)) {
-                cluster.awaitBrokers(admin); // so that each partition has a leader for its marker
+                cluster.awaitBrokers(admin);
+                Conditions.awaitIsr(admin, TOPIC, NODES); // so that each partition has a leader for its marker
                 abortOpenTransaction(client);
                 Map<String, String> stored = readAll(client);
                 var offsets = admin.listConsumerGroupOffsets(
@@ -100,7 +101,9 @@ class KafkaAfterPowerCutIT {
                     .get();
         }
         KafkaProducer<String, String> plain = producer(client, Map.of());
-        KafkaProducer<String, String> transactional = producer(client, Map.of("transactional.id", "shop"));
+        // Kafka must not abort the transaction by itself while it starts.
+        KafkaProducer<String, String> transactional =
+                producer(client, Map.of("transactional.id", "shop", "transaction.timeout.ms", 900_000));
         try {
             transactional.initTransactions();
             var load = CompletableFuture.runAsync(() -> write(plain, transactional));

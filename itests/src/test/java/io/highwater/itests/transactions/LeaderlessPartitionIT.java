@@ -7,7 +7,6 @@ import io.highwater.itests.rig.Clients;
 import io.highwater.itests.rig.MixedCluster;
 import io.highwater.itests.rig.Program;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -45,9 +44,8 @@ class LeaderlessPartitionIT {
             cluster.node(2).start();
 
             cluster.awaitBrokers(cluster.admin());
-            await().atMost(Duration.ofSeconds(30))
-                    .untilAsserted(() -> assertThat(Clients.readCommittedValues(cluster.servers(), TOPIC))
-                            .containsExactly("paid"));
+            await().untilAsserted(() -> assertThat(Clients.readCommittedValues(cluster.servers(), TOPIC))
+                    .containsExactly("paid"));
         }
     }
 }
