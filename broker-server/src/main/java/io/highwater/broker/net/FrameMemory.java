@@ -6,6 +6,7 @@ import io.highwater.broker.limits.memory.MemoryPool.Holding;
 import io.highwater.broker.metrics.NetworkMetrics;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.PoolArenaMetric;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import org.jspecify.annotations.Nullable;
@@ -18,10 +19,10 @@ final class FrameMemory {
     /** A frame of up to this size does not count, so that heartbeats never wait. */
     static final int FREE_BYTES = 4 << 10;
 
-    /** Netty's pool can need twice the size of a larger frame, so that may grow the pool only while memory is plentiful. */
+    /** A larger frame can cost twice its size in Netty's pool, so it may grow the pool only while memory is plentiful. */
     private static final int MAX_ALWAYS_POOLED_BYTES = 1 << 20;
 
-    /** Frames within this part of their budget can cost twice their size. With a quarter, a small node runs out. */
+    /** Memory is plentiful while frames use under 1/16 of their budget. With 1/4, a small node can run out. */
     private static final int PLENTIFUL_PART = 16;
 
     private final NetworkMetrics metrics;
@@ -91,13 +92,20 @@ final class FrameMemory {
         if (bytes > netty.metric().chunkSize()) {
             return null;
         }
-        long before = netty.metric().usedDirectMemory();
+        long before = chunksCreated(netty);
         ByteBuf buffer = netty.directBuffer(bytes, bytes);
-        if (netty.metric().usedDirectMemory() <= before) {
+        if (chunksCreated(netty) == before) {
             return buffer;
         }
         buffer.release(); // which frees the new chunk
         return null;
+    }
+
+    /** Unlike the pool's size, this cannot fall when another thread frees a chunk. */
+    private static long chunksCreated(PooledByteBufAllocator netty) {
+        return netty.metric().directArenas().stream()
+                .mapToLong(PoolArenaMetric::numChunkAllocations)
+                .sum();
     }
 
     /** The frame is complete, and takes its memory along. */
