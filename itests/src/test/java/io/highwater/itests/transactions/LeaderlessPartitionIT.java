@@ -31,8 +31,8 @@ class LeaderlessPartitionIT {
                         "min.insync.replicas=1",
                         "transaction.state.log.replication.factor=2",
                         "transaction.state.log.min.isr=1");
-                KafkaProducer<String, String> producer =
-                        Clients.producer(cluster.servers(), Map.of("transactional.id", "shop"))) {
+                KafkaProducer<String, String> producer = Clients.producer(
+                        cluster.servers(), Map.of("transactional.id", "shop", "transaction.timeout.ms", "900000"))) {
             cluster.createTopic(TOPIC, List.of(2));
             producer.initTransactions();
             producer.beginTransaction();
