@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.highwater.itests.limits.HostileClients.Kind;
 import io.highwater.itests.rig.BrokerProcess;
 import io.highwater.itests.rig.Clients;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -64,7 +65,11 @@ class SlowdownIT {
     }
 
     private static BrokerProcess broker(String name) throws Exception {
-        BrokerProcess broker = new BrokerProcess(java.nio.file.Files.createDirectory(directory.resolve(name)));
+        // As in bin/highwater. Without these, the JDK fills each upload's 100 MB with zeros on an event loop.
+        BrokerProcess broker = new BrokerProcess(
+                Files.createDirectory(directory.resolve(name)),
+                "--add-opens=java.base/java.nio=ALL-UNNAMED",
+                "-Dio.netty.tryReflectionSetAccessible=true");
         broker.start(HIGHWATER);
         broker.createTopic(PROBED, Map.of());
         broker.createTopic(HostileClients.TOPIC, Map.of("retention.bytes", "10000000", "segment.bytes", "10000000"));
