@@ -30,6 +30,7 @@ import org.awaitility.core.ConditionFactory;
 import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The broker is killed in the middle of compactions, while producers update a compacted topic and write to another. */
@@ -44,8 +45,8 @@ class KilledBrokerIT {
     private static final int ACKNOWLEDGED_BETWEEN_KILLS = 3_000;
 
     @Test
-    void everyRecordIsStoredOnceAndInOrderAndTheNewestValueOfEachKeyStaysAtItsOffset(@TempDir Path directory)
-            throws Exception {
+    void everyRecordIsStoredOnceAndInOrderAndTheNewestValueOfEachKeyStaysAtItsOffset(
+            @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory) throws Exception {
         try (BrokerProcess broker = new BrokerProcess(directory)) {
             broker.start(HIGHWATER);
             compactWithoutRest(broker.address());
@@ -68,7 +69,8 @@ class KilledBrokerIT {
             NumberedRecords numbers = new NumberedRecords(broker.address(), NUMBERS);
             try (numbers) {
                 for (int kill = 1; kill <= KILLS; kill++) {
-                    int before = (int) ((long) UPDATES * kill / (KILLS + 1));
+                    // Both writers get through between two kills, or their records could expire.
+                    long before = Math.max((long) UPDATES * kill / (KILLS + 1), updates.acknowledged() + KEYS);
                     numbers.awaitMore(ACKNOWLEDGED_BETWEEN_KILLS);
                     await().until(() -> updates.acknowledged() >= before || written.isDone());
                     awaitCompaction(broker, written);
