@@ -40,6 +40,16 @@ public final class Conditions {
         });
     }
 
+    /** Waits until each partition of these topics has a leader. */
+    public static void awaitLeaders(Admin admin, String... topics) {
+        Awaitility.await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> {
+            for (String topic : topics) {
+                assertThat(describe(admin, topic).partitions())
+                        .allMatch(one -> one.leader() != null && !one.leader().isEmpty());
+            }
+        });
+    }
+
     /** Waits until the preferred leader leads, and triggers elections until then. */
     static void awaitPreferredLeader(Admin admin, TopicPartition partition, int id) {
         Awaitility.await().atMost(TIMEOUT).ignoreExceptions().until(() -> {

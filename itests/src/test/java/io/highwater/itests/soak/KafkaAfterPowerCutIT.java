@@ -76,7 +76,8 @@ class KafkaAfterPowerCutIT {
 
             try (Admin admin = Admin.create(client)) {
                 cluster.awaitBrokers(admin);
-                Conditions.awaitIsr(admin, TOPIC, NODES); // so that each partition has a leader for its marker
+                Conditions.awaitIsr(admin, TOPIC, NODES);
+                Conditions.awaitLeaders(admin, TOPIC, "__consumer_offsets"); // or Kafka skips their markers
                 abortOpenTransaction(client);
                 Map<String, String> stored = readAll(client);
                 var offsets = admin.listConsumerGroupOffsets(
