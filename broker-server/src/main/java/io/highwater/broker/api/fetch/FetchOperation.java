@@ -282,7 +282,7 @@ final class FetchOperation {
         if (session != null && !again && minBytes <= 1) {
             restIdlePartitions(session);
         }
-        boolean hasReadable = readable > 0 || (session != null && session.hasResting());
+        boolean hasReadable = readable > 0 || (session != null && session.hasSkipped());
         if (again || !wantsWait || !hasReadable || urgent || bytesRead >= minBytes) {
             answer();
         } else {

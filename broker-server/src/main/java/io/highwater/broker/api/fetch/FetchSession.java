@@ -183,8 +183,9 @@ final class FetchSession {
         }
     }
 
-    synchronized boolean hasResting() {
-        return !resting.isEmpty();
+    /** Whether a partition rests, or has woken too late for the last {@link #wanted}. */
+    synchronized boolean hasSkipped() {
+        return !resting.isEmpty() || hasWoken;
     }
 
     /** Runs the task once, on any thread, when a partition has woken since {@link #wanted}. */

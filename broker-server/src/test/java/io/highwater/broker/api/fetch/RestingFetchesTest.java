@@ -33,6 +33,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
@@ -47,6 +48,8 @@ import org.apache.kafka.common.requests.FetchResponse;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A leader whose followers' partitions rest is compared with one that reads all of them in each fetch. */
 class RestingFetchesTest {
@@ -109,6 +112,20 @@ class RestingFetchesTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, PARTITIONS})
+    void aFetchHasTheWritesToPartitionsThatItHasJustSkipped(int written) throws Exception {
+        try (Leader leader = new Leader(directory, 1)) {
+            var unused = leader.calmDown();
+            leader.beforeNextRead = () -> IntStream.range(0, written).forEach(leader::writeTo);
+
+            Future<@Nullable ApiMessage> response = leader.third().fetch();
+
+            assertThat(response.isComplete()).isTrue();
+            assertThat(leader.third().take(response)).hasSize(written).allMatch(told -> told.contains("has records"));
+        }
+    }
+
     private static List<List<String>> triples() {
         List<List<String>> all = new ArrayList<>();
         for (String first : EVENTS.keySet()) {
@@ -130,6 +147,9 @@ class RestingFetchesTest {
         /** With more than 1, nothing rests. */
         private final int minBytes;
 
+        /** Runs once, when a fetch has chosen its partitions. */
+        Runnable beforeNextRead = () -> {};
+
         private int leaderId = 1;
         private int leaderEpoch;
         private int partitionEpoch;
@@ -146,7 +166,7 @@ class RestingFetchesTest {
                     node.clock,
                     node.disk,
                     new AbortSearches(new LongWork(memory), node.disk),
-                    () -> Integer.MAX_VALUE,
+                    this::maxBytes,
                     ReadReplicas.leadersOnly(),
                     node.noThrottle(),
                     new TrafficMetrics(),
@@ -156,6 +176,13 @@ class RestingFetchesTest {
             followers = List.of(new Follower(2), new Follower(3));
             node.change(view(1, List.of(1, 2, 3)));
             change(1, 1, List.of(1, 2, 3));
+        }
+
+        private int maxBytes() {
+            Runnable due = beforeNextRead;
+            beforeNextRead = () -> {};
+            due.run();
+            return Integer.MAX_VALUE;
         }
 
         /** The followers fetch, the event happens, and their fetches end. Returns what everybody knows then. */
@@ -201,8 +228,14 @@ class RestingFetchesTest {
         }
 
         void write() {
+            writeTo(0);
+        }
+
+        void writeTo(int index) {
             var records = Batches.of(node.clock.wallMs(), "a");
-            var unused = side().produce(records, VerificationGuards.ANY, (short) 1, 1, ValidationBudget.unbounded());
+            var unused = partition(index)
+                    .leaderSide()
+                    .produce(records, VerificationGuards.ANY, (short) 1, 1, ValidationBudget.unbounded());
         }
 
         void change(int leader, int moreEpochs, List<Integer> inSync) {
