@@ -13,6 +13,6 @@ import java.nio.file.Path;
 public record LogTail(SharedLog log, long fromOffset) implements AsideFiles.Content {
     @Override
     public boolean writeTo(Path folder, long maxBytes) throws IOException {
-        return log.bytesFrom(fromOffset).writeTo(folder, maxBytes);
+        return log.copyFrom(fromOffset, folder, maxBytes);
     }
 }

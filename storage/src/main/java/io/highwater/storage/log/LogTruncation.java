@@ -98,9 +98,14 @@ final class LogTruncation {
         return true;
     }
 
-    /** See {@link SharedLog#bytesFrom}. */
-    CutBytes bytesFrom(long offset) throws IOException {
-        List<Segment> segments = state.segments.from(offset);
+    /** See {@link SharedLog#copyFrom}. */
+    boolean copyFrom(long offset, Path folder, long maxBytes) throws IOException {
+        try (LeasedSegments leased = LeasedSegments.from(state, offset)) {
+            return bytesFrom(leased.segments(), offset).writeTo(folder, maxBytes);
+        }
+    }
+
+    private CutBytes bytesFrom(List<Segment> segments, long offset) throws IOException {
         Segment first = segments.get(0);
         if (offset <= first.baseOffset()) {
             return new CutBytes(segments, 0, first.baseOffset());

@@ -50,8 +50,8 @@ final class RecentBatchSearch {
             return;
         }
         RecentBatches batches = new RecentBatches();
-        try {
-            search(batches);
+        try (LeasedSegments leased = LeasedSegments.from(state, state.localStartOffset)) {
+            search(leased.segments(), batches);
         } catch (DamagedSegmentException e) {
             log.warn(
                     "[{}] {}; batches that producers send again may not be recognized as duplicates",
@@ -71,8 +71,7 @@ final class RecentBatchSearch {
         }
     }
 
-    private void search(RecentBatches batches) throws IOException {
-        List<Segment> all = state.segments.all();
+    private void search(List<Segment> all, RecentBatches batches) throws IOException {
         int first = all.size();
         long bytes = 0;
         while (first > 0 && bytes < SEARCHED_BYTES) {
@@ -88,7 +87,7 @@ final class RecentBatchSearch {
     private void search(Segment segment, int position, RecentBatches batches) throws IOException {
         try (SegmentLease lease = segment.lease()) {
             if (lease == null) {
-                return; // a compaction has just replaced it
+                return; // the log is closed
             }
             long start = position == 0 ? segment.baseOffset() : lease.indexedOffsetFrom(position);
             if (start >= 0) {

@@ -345,9 +345,9 @@ public abstract sealed class SharedLog permits PartitionLog {
 
     // ---- retention and compaction ----
 
-    /** What {@link PartitionLog#truncateTo} would remove. Waits for the disk. */
-    CutBytes bytesFrom(long offset) throws IOException {
-        return truncation.bytesFrom(offset);
+    /** Copies what {@link PartitionLog#truncateTo} would remove; false if something is left out. Waits for the disk. */
+    boolean copyFrom(long offset, Path folder, long maxBytes) throws IOException {
+        return truncation.copyFrom(offset, folder, maxBytes);
     }
 
     /** What retention goes by; null if segments are being deleted. May wait for the disk. */

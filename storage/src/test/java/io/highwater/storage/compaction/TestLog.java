@@ -10,6 +10,7 @@ import io.highwater.storage.log.LogSettings;
 import io.highwater.storage.log.PartitionLog;
 import io.highwater.storage.log.Rolls;
 import io.highwater.storage.log.TestLogSettings;
+import io.highwater.storage.log.ValidatedRecords;
 import io.highwater.storage.producer.LastBatch;
 import io.highwater.storage.producer.VerificationGuards;
 import io.highwater.storage.segment.LogSlice;
@@ -56,6 +57,7 @@ final class TestLog implements CleanableLog, BackgroundTasks {
             "segment.index.bytes", "4096",
             "index.interval.bytes", "100",
             "message.timestamp.after.max.ms", Long.toString(Long.MAX_VALUE)));
+    final OpenSegments openSegments = new OpenSegments(1);
     private final Path directory;
     private final BatchValidator validator = new BatchValidator();
     private PartitionLog log;
@@ -90,7 +92,7 @@ final class TestLog implements CleanableLog, BackgroundTasks {
                         Integer.MAX_VALUE,
                         clean,
                         24 * DAY_MS,
-                        new OpenSegments(1),
+                        openSegments,
                         LogOpenOptions.RecoveryProgress.NONE,
                         LogOpenOptions.Aside.NONE),
                 this,
@@ -127,15 +129,15 @@ final class TestLog implements CleanableLog, BackgroundTasks {
     }
 
     void append(MemoryRecords records, AppendOrigin origin, long nowMs) {
-        AppendResult result = log.append(
-                validator.validate(records, log.settings(), origin, nowMs, ValidationBudget.unbounded()),
-                origin,
-                0,
-                nowMs);
+        AppendResult result = log.append(validated(records, origin, nowMs), origin, 0, nowMs);
         if (result.error() != Errors.NONE) {
             throw new IllegalStateException("refused: " + result);
         }
         log.onHighWatermark(log.logEndOffset());
+    }
+
+    ValidatedRecords validated(MemoryRecords records, AppendOrigin origin, long nowMs) {
+        return validator.validate(records, log.settings(), origin, nowMs, ValidationBudget.unbounded());
     }
 
     void putInTransaction(long producerId, int sequence, @Nullable String... keysAndValues) {
