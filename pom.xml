@@ -316,6 +316,7 @@
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
     <archunit.version>1.5.0</archunit.version>
+    <asm.version>9.9.1</asm.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
 
     <!-- Tests that take more than about five seconds, or need more than a JDK; limits of speed; and tests of the simulations. -->
@@ -562,6 +563,11 @@
         <groupId>com.tngtech.archunit</groupId>
         <artifactId>archunit</artifactId>
         <version>${archunit.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.ow2.asm</groupId>
+        <artifactId>asm-tree</artifactId>
+        <version>${asm.version}</version>
       </dependency>
     </dependencies>
   </dependencyManagement>

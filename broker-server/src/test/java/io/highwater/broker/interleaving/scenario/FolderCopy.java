@@ -1,0 +1,34 @@
+package io.highwater.broker.interleaving.scenario;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+/** The files below a folder, in memory. Equal if names and bytes are. */
+record FolderCopy(Map<Path, ByteBuffer> files) {
+    static FolderCopy of(Path folder) throws IOException {
+        Map<Path, ByteBuffer> files = new TreeMap<>();
+        try (Stream<Path> found = Files.find(folder, Integer.MAX_VALUE, (path, kind) -> kind.isRegularFile())) {
+            for (Path file : found.toList()) {
+                files.put(folder.relativize(file), ByteBuffer.wrap(Files.readAllBytes(file)));
+            }
+        }
+        return new FolderCopy(files);
+    }
+
+    void writeTo(Path folder) throws IOException {
+        Set<Path> created = new HashSet<>();
+        for (Map.Entry<Path, ByteBuffer> file : files.entrySet()) {
+            Path path = folder.resolve(file.getKey());
+            if (created.add(path.getParent())) {
+                Files.createDirectories(path.getParent());
+            }
+            Files.write(path, file.getValue().array());
+        }
+    }
+}

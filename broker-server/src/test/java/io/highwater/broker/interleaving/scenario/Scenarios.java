@@ -1,0 +1,28 @@
+package io.highwater.broker.interleaving.scenario;
+
+import java.util.List;
+import java.util.Map;
+/** All that the sweep tries. */
+public final class Scenarios {
+    private static final String ANYWHERE = ".*";
+    private static final Map<String, String> COMPACTED = Map.of("cleanup.policy", "compact,delete");
+
+    private Scenarios() {}
+
+    public static List<Scenario<?>> all() {
+        var log = new SweptLog.Template(COMPACTED, "a");
+        var twoDisks = new SweptLog.Template(COMPACTED, "a", "b");
+        return List.of(
+                of("log", log, 1, ANYWHERE, "fetch fetch-start fetch-end fetch-uncommitted fetch-checked replicate list-offsets backup scrub resend"
+                        + " flush checkpoint roll transact evict retain compact compact-twice truncate unclean begin-anew close"),
+                of("waits", log, 1, ANYWHERE, "wait wait-for-more follower-wait begin-rest rest append commit reelect truncate close"),
+                of("wake-ups", log, 2, "(DelayedFetch|FetchSession\\.).*", "wait-for-more follower-wait rest append commit"),
+                of("cleaner", log, 2, "(LogTruncation|LogCleaning).*", "compact unclean"),
+                of("moves", twoDisks, 1, ANYWHERE, "move fetch-end wait backup transact retain compact truncate close").about("move"),
+                of("checkpoints", twoDisks, 2, "(DirectoryCheckpoints\\.write:|DataDirectory|ReplicaStore).*", "checkpoint move"));
+    }
+
+    private static Scenario<SweptLog> of(String name, Fixture.Factory<SweptLog> fixtures, int switches, String places, String operations) {
+        return new Scenario<>(name, fixtures, LogOperations.named(operations), switches, places, ".*");
+    }
+}
