@@ -19,8 +19,8 @@ import org.objectweb.asm.tree.ClassNode;
  * tests in the JVM share no state with that copy. Its classes have no code source, so JaCoCo leaves them alone.
  */
 public final class InstrumentingLoader extends ClassLoader {
-    /** Metrics decide nothing, and would double the stops. */
-    private static final Pattern INSTRUMENTED = Pattern.compile("io/highwater/(?!broker/(interleaving|metrics)/).*");
+    /** Metrics decide nothing, and would double the stops. The builder creates threads. */
+    private static final Pattern INSTRUMENTED = Pattern.compile("io/highwater/(?!broker/(interleaving|metrics)/).*|.*/ShareCoordinatorService\\$Builder");
 
     private final ClassLoader source = InstrumentingLoader.class.getClassLoader();
     private final Map<String, Set<String>> volatileFields = new ConcurrentHashMap<>();

@@ -1,5 +1,7 @@
 package io.highwater.broker.interleaving.instrument;
 
+import io.highwater.broker.interleaving.schedule.ThreadlessEvents;
+import io.highwater.broker.interleaving.schedule.ThreadlessTimer;
 import io.highwater.broker.interleaving.schedule.JdkSubstitutes;
 import io.highwater.broker.interleaving.schedule.ThreadlessPool;
 import java.util.Arrays;
@@ -20,11 +22,12 @@ import org.objectweb.asm.tree.TypeInsnNode;
 /** Replaces the product's thread pools, clocks and pauses, so that only the schedule decides what happens. */
 final class Substitutions {
     /** Each substitute has the constructors that the product uses. */
-    private static final Map<String, String> CLASSES = Map.of(
+    private static final Map<String, String> CLASSES = Map.of("org/apache/kafka/coordinator/common/runtime/MultiThreadedEventProcessor", Type.getInternalName(ThreadlessEvents.class),
+"io/highwater/coordination/runtime/SleepingTimer", Type.getInternalName(ThreadlessTimer.class),
             "java/util/concurrent/ThreadPoolExecutor", Type.getInternalName(ThreadlessPool.class),
             "java/util/concurrent/ScheduledThreadPoolExecutor", Type.getInternalName(ThreadlessPool.class));
 
-    private static final Pattern OWNERS = Pattern.compile("java/.*/(System|Thread|LockSupport|Executors|CompletableFuture|FileChannel|MappedByteBuffer)");
+    private static final Pattern OWNERS = Pattern.compile("(java|org/apache/kafka)/.*/(Uuid|UUID|System|Thread|LockSupport|Executors|CompletableFuture|FileChannel|MappedByteBuffer)");
 
     private static final Set<String> METHODS = Stream.of(JdkSubstitutes.class.getDeclaredMethods())
             .map(method -> method.getName() + Type.getMethodDescriptor(method))

@@ -1,5 +1,6 @@
 package io.highwater.broker.interleaving.judge;
 
+import io.highwater.broker.observe.records.SearchedBatches;
 import io.highwater.broker.interleaving.schedule.Accesses;
 import io.highwater.wire.frame.LeasedRecords;
 import java.nio.ByteBuffer;
@@ -26,7 +27,8 @@ public record Fetched(long offset, PartitionData data, List<RecordBatch> batches
             bytes.put(leased.view()).flip();
             leased.release();
         }
-        List<RecordBatch> batches = new ArrayList<>();
+        data.setRecords(MemoryRecords.readableRecords(bytes.duplicate()));
+List<RecordBatch> batches = new ArrayList<>();
         try {
             for (RecordBatch batch : MemoryRecords.readableRecords(bytes).batches()) {
                 batch.ensureValid();
@@ -52,7 +54,12 @@ public record Fetched(long offset, PartitionData data, List<RecordBatch> batches
         boolean filters = isolation == IsolationLevel.READ_COMMITTED;
         long bound = filters ? data.lastStableOffset() : data.highWatermark();
         Faults.check(batches.isEmpty() || nextOffset() <= bound, "a response has records up to " + nextOffset() + ", beyond its bound of " + bound);
-        if (filters) {
+        if (filters && !isCorrupt) {
+List<SeenRecord> found = SeenRecord.of(SearchedBatches.notAborted(data));
+Truth.checkNotAborted("the record search", found);
+truth.checkComplete("the record search", found, offset, nextOffset());
+}
+if (filters) {
             for (AbortFilter client : AbortFilter.values()) {
                 List<SeenRecord> seen = SeenRecord.of(client.visible(batches, Objects.requireNonNullElse(data.abortedTransactions(), List.of())));
                 Truth.checkNotAborted("a read_committed consumer", seen);

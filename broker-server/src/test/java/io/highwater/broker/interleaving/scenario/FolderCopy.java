@@ -1,5 +1,9 @@
 package io.highwater.broker.interleaving.scenario;
 
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.MutableRecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -19,6 +23,17 @@ record FolderCopy(Map<Path, ByteBuffer> files) {
             }
         }
         return new FolderCopy(files);
+    }
+
+    /** Of all segments, in the order of their names. */
+    List<MutableRecordBatch> batches() {
+        List<MutableRecordBatch> batches = new ArrayList<>();
+        files.forEach((name, bytes) -> {
+            if (name.toString().endsWith(".log")) {
+                MemoryRecords.readableRecords(bytes.duplicate()).batches().forEach(batches::add);
+            }
+        });
+        return batches;
     }
 
     void writeTo(Path folder) throws IOException {

@@ -33,7 +33,9 @@ final class LogOperations {
 
     static final String METADATA = "metadata";
     private static final String FOLLOWER = "follower";
-    private static final String CLEANER = "cleaner";
+    private static final String TIERING = "tiering";
+private static final String MEMBER = "member";
+private static final String CLEANER = "cleaner";
 
     /** Together they would need a leader that sends the deleted records again. */
     private static final String LOSS = "loss";
@@ -43,7 +45,8 @@ final class LogOperations {
     private static final List<Operation<SweptLog>> ALL = List.of(
             Operation.of("fetch", log -> log.readers.consume(SweptLog.SECOND_SEGMENT, READ_COMMITTED)),
             Operation.of("fetch-start", log -> log.readers.consume(0, READ_COMMITTED), READER),
-            Operation.of("fetch-end", log -> log.readers.consume(SweptLog.ACTIVE_SEGMENT, READ_COMMITTED), READER),
+            Operation.of("fetch-middle", log -> log.readers.consume(SweptLog.LATE_ABORT - 1, READ_COMMITTED), READER),
+Operation.of("fetch-end", log -> log.readers.consume(SweptLog.ACTIVE_SEGMENT, READ_COMMITTED), READER),
             Operation.of("fetch-uncommitted", log -> log.readers.consume(SweptLog.LATE_ABORT + 4, READ_UNCOMMITTED), READER),
             Operation.after(log -> log.checksEveryRead = true, "fetch-checked", log -> log.readers.consumeAll(READ_COMMITTED), READER),
             Operation.of("replicate", LogOperations::replicate, READER, FOLLOWER),
@@ -71,7 +74,15 @@ final class LogOperations {
             Operation.of("unclean", LogOperations::followUncleanLeader, METADATA, LOSS),
             Operation.of("begin-anew", LogOperations::beginAnew, METADATA),
             Operation.of("close", SweptLog::stop, METADATA),
-            Operation.of("move", LogOperations::move, "mover"));
+            Operation.after(Repairs::damage, "repair", Repairs::repair, "repairer"),
+Operation.of("copy", log -> log.tier().round(), TIERING),
+Operation.after(log -> log.tier().round(), "retain-locally", log -> log.node.disk.runPeriodic("retention"), LOSS),
+Operation.of("expire", LogOperations::expire, TIERING, LOSS),
+Operation.after(SweptLog::shares, "share-fetch", log -> log.shares().join().fetch()),
+Operation.after(log -> log.shares().join().fetch(), "share-accept", log -> log.shares().firstMember().fetch(), MEMBER),
+Operation.after(log -> log.shares().join().fetch(), "share-leave", log -> log.shares().firstMember().leave(), MEMBER),
+Operation.after(SweptLog::shares, "share-all", log -> log.shares().join().fetchAll(), READER),
+Operation.of("move", LogOperations::move, "mover"));
 
     private LogOperations() {}
 
@@ -173,7 +184,13 @@ final class LogOperations {
         log.node.disk.runPeriodic("retention");
     }
 
-    private static void compact(SweptLog log, int passes) {
+    private static void expire(SweptLog log) throws Exception {
+retain(log);
+log.other.catchUp();
+log.tier().round();
+}
+
+private static void compact(SweptLog log, int passes) {
         LogCleaning cleaning = log.node.partition().cleaning();
         try {
             for (int pass = 0; pass < passes && cleaning.dirtyRange() != null; pass++) {
@@ -206,12 +223,7 @@ final class LogOperations {
         log.truth.lostFrom = SweptLog.LATE_ABORT;
         follow(log, SweptLog.SEGMENT_BYTES - 100);
         for (Path folder : log.node.keptAside) {
-            List<SeenRecord> kept = new ArrayList<>();
-            FolderCopy.of(folder).files().forEach((name, bytes) -> {
-                if (name.toString().endsWith(".log")) {
-                    kept.addAll(SeenRecord.of(MemoryRecords.readableRecords(bytes).batches()));
-                }
-            });
+            List<SeenRecord> kept = SeenRecord.of(FolderCopy.of(folder).batches());
             before.checkComplete("the copy that is kept aside", kept, SweptLog.LATE_ABORT, Long.MAX_VALUE);
         }
     }

@@ -26,11 +26,12 @@ final class OtherBroker {
 
     /** Says that it has all records, which commits them. */
     void catchUp() {
-        long end = node.partition().logEndOffset();
-        if (!truth.isDeposed) {
+        int epoch = node.leaderEpoch();
+long end = node.partition().logEndOffset();
+if (!truth.isDeposed && epoch == node.leaderEpoch()) {
             truth.replicatedEnd = Math.max(truth.replicatedEnd, end);
             var follower = new FetchSpec.Follower(SweptNode.OTHER, SweptNode.BROKER_EPOCH, 0, false);
-            node.partition().fetch(new FetchSpec(end, 1, true, -1, -1, Isolation.LOG_END, true, follower)).slice().release();
+            node.partition().fetch(new FetchSpec(end, 1, true, epoch, -1, Isolation.LOG_END, true, follower)).slice().release();
             Tasks.finish();
         }
     }

@@ -12,17 +12,28 @@ public final class Scenarios {
     public static List<Scenario<?>> all() {
         var log = new SweptLog.Template(COMPACTED, "a");
         var twoDisks = new SweptLog.Template(COMPACTED, "a", "b");
-        return List.of(
+        var tiered = new SweptLog.Template(Map.of("remote.storage.enable", "true", "local.retention.bytes", "500"), "a");
+return List.of(
                 of("log", log, 1, ANYWHERE, "fetch fetch-start fetch-end fetch-uncommitted fetch-checked replicate list-offsets backup scrub resend"
                         + " flush checkpoint roll transact evict retain compact compact-twice truncate unclean begin-anew close"),
                 of("waits", log, 1, ANYWHERE, "wait wait-for-more follower-wait begin-rest rest append commit reelect truncate close"),
                 of("wake-ups", log, 2, "(DelayedFetch|FetchSession\\.).*", "wait-for-more follower-wait rest append commit"),
                 of("cleaner", log, 2, "(LogTruncation|LogCleaning).*", "compact unclean"),
                 of("moves", twoDisks, 1, ANYWHERE, "move fetch-end wait backup transact retain compact truncate close").about("move"),
-                of("checkpoints", twoDisks, 2, "(DirectoryCheckpoints\\.write:|DataDirectory|ReplicaStore).*", "checkpoint move"));
+                of("checkpoints", twoDisks, 2, "(DirectoryCheckpoints\\.write:|DataDirectory|ReplicaStore).*", "checkpoint move"),
+of("repair", log, 1, ANYWHERE, "repair fetch fetch-checked replicate list-offsets backup scrub transact evict retain compact truncate unclean").about("repair"),
+of("tiering", tiered, 1, ANYWHERE, "copy retain-locally expire fetch fetch-middle list-offsets backup roll truncate").about("copy|retain-locally|expire|fetch"),
+of("shares", log, 1, ANYWHERE, "share-fetch share-accept share-leave share-all commit retain compact-twice truncate").about("share.*"),
+of("group-coordinator", CoordinatorKind.GROUP),
+of("share-coordinator", CoordinatorKind.SHARE),
+of("transaction-coordinator", CoordinatorKind.TRANSACTION));
     }
 
-    private static Scenario<SweptLog> of(String name, Fixture.Factory<SweptLog> fixtures, int switches, String places, String operations) {
+    private static Scenario<SweptCoordinator> of(String name, CoordinatorKind kind) {
+return new Scenario<>(name, home -> new SweptCoordinator(kind, home), SweptCoordinator.OPERATIONS, 1, ANYWHERE, ".*");
+}
+
+private static Scenario<SweptLog> of(String name, Fixture.Factory<SweptLog> fixtures, int switches, String places, String operations) {
         return new Scenario<>(name, fixtures, LogOperations.named(operations), switches, places, ".*");
     }
 }

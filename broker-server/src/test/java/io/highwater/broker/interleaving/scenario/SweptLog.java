@@ -1,5 +1,7 @@
 package io.highwater.broker.interleaving.scenario;
 
+import io.highwater.broker.interleaving.schedule.JdkSubstitutes;
+import io.highwater.broker.partition.Partition;
 import io.highwater.broker.interleaving.judge.Faults;
 import io.highwater.broker.interleaving.judge.SeenRecord;
 import io.highwater.broker.interleaving.judge.Truth;
@@ -55,6 +57,8 @@ final class SweptLog implements Fixture {
     boolean checksEveryRead;
 
     private final Template template;
+private final @Nullable SweptTier tier;
+private @Nullable ShareGroup shares;
 
     /** Writes the log once, and gives each fixture a copy. */
     static final class Template implements Fixture.Factory<SweptLog> {
@@ -85,14 +89,22 @@ final class SweptLog implements Fixture {
             SweptLog copy = new SweptLog(this, home);
             copy.truth.continueFrom(original.truth);
             copy.writers.continueFrom(original.writers);
-            copy.node.elect(SweptNode.ID, EPOCH);
+            copy.start(EPOCH, SweptNode.BOTH);
             return copy;
         }
 
         private SweptLog write(Path home) throws Exception {
             SweptLog first = new SweptLog(this, home);
-            first.node.elect(SweptNode.ID, 0);
-            first.writers.write(COMMITTED);
+            first.start(0, SweptNode.BOTH);
+int half = COMMITTED.indexOf("|r");
+first.writers.write(COMMITTED.substring(0, half));
+if (first.tier != null) {
+first.other.catchUp();
+first.tier.round();
+first.node.disk.runPeriodic("retention");
+Faults.check(first.partition().log().localStartOffset() == LATE_ABORT - 1, "the first two segments are not the remote ones");
+}
+first.writers.write(COMMITTED.substring(half));
             first.other.catchUp();
             first.node.elect(SweptNode.ID, EPOCH);
             first.writers.write(UNCOMMITTED);
@@ -108,14 +120,36 @@ final class SweptLog implements Fixture {
     private SweptLog(Template template, Path home) throws Exception {
         this.template = template;
         this.home = home;
-        node = new SweptNode(directories(), "topic", template.settings, RemoteLogs.NONE);
+        truth.isTiered = template.settings.containsKey("remote.storage.enable");
+tier = truth.isTiered ? new SweptTier(home, this::partition) : null;
+node = new SweptNode(directories(), "topic", template.settings, tier == null ? RemoteLogs.NONE : tier);
         writers = new Writers(node, truth);
         readers = new Readers(node, truth);
         other = new OtherBroker(node, truth);
         node.listeners.add(partition -> partition.log().checks().watch(new Watcher()));
     }
 
-    List<Path> directories() {
+    private Partition partition() {
+return node.partition();
+}
+
+private void start(int leaderEpoch, List<Integer> replicas) {
+JdkSubstitutes.seedIds(leaderEpoch);
+node.elect(SweptNode.ID, leaderEpoch, replicas);
+if (tier != null) { tier.load(); }
+}
+
+SweptTier tier() { return Objects.requireNonNull(tier); }
+
+ShareGroup shares() {
+if (shares == null) {
+shares = new ShareGroup(this);
+judges.add(shares::judge);
+}
+return shares;
+}
+
+List<Path> directories() {
         return template.directories.stream().map(home::resolve).toList();
     }
 
@@ -170,7 +204,7 @@ final class SweptLog implements Fixture {
             next.truth.replicatedEnd = end;
             next.truth.deletedBelow = truth.deletedBelow;
             next.truth.lostFrom = truth.lostFrom;
-            next.node.elect(SweptNode.ID, 2 * node.leaderEpoch(), List.of(SweptNode.ID));
+            next.start( 2 * node.leaderEpoch(), List.of(SweptNode.ID));
             long recoveredEnd = next.node.partition().logEndOffset();
             Faults.check(recoveredEnd == end, "a restart moves the log end from " + end + " to " + recoveredEnd);
             next.judgeLog("after a restart, a consumer");

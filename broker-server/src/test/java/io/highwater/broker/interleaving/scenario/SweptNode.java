@@ -60,7 +60,8 @@ import org.jspecify.annotations.Nullable;
 final class SweptNode implements ControllerRequests, PartitionEvents, PeerLogs {
     static final int ID = 1;
     static final int OTHER = 2;
-    static final long BROKER_EPOCH = 1;
+    static final List<Integer> BOTH = List.of(ID, OTHER);
+static final long BROKER_EPOCH = 1;
     static final Uuid TOPIC_ID = new Uuid(7, 7);
     static final Metrics METRICS = new Metrics(1, TestMetrics.USUAL);
     static final BrokerConfig CONFIG = BrokerConfig.of(Map.of(
@@ -86,6 +87,9 @@ final class SweptNode implements ControllerRequests, PartitionEvents, PeerLogs {
     LongFunction<PeerLog.Read> peerLog = offset -> PeerLog.Read.of(0, 0, MemoryRecords.EMPTY);
 
     boolean isStopped;
+
+/** Whether it has a reason to ask for another leader. The controller never answers. */
+boolean mayHandOver;
 
 private final Map<String, String> settings;
     private final List<LogDirectory> directories;
@@ -150,7 +154,7 @@ private final Map<String, String> settings;
     }
 
     void elect(int leader, int leaderEpoch) {
-        elect(leader, leaderEpoch, List.of(ID, OTHER));
+        elect(leader, leaderEpoch, BOTH);
     }
 
     void elect(int leader, int leaderEpoch, List<Integer> replicas) {
@@ -191,7 +195,7 @@ private final Map<String, String> settings;
 
     @Override
     public void assignDirectory(Uuid topicId, int index, Uuid directoryId) {
-        Faults.check(!directoryId.equals(PartitionView.LOST_DIRECTORY), "the replica is reported as lost");
+        Faults.check(!directoryId.equals(PartitionView.LOST_DIRECTORY) || mayHandOver, "a good replica is reported as lost");
     }
 
     @Override

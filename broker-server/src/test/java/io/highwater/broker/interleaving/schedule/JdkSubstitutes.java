@@ -1,5 +1,8 @@
 package io.highwater.broker.interleaving.schedule;
 
+import java.util.Random;
+import java.util.UUID;
+import org.apache.kafka.common.Uuid;
 import io.highwater.broker.time.ManualClock;
 import java.io.IOException;
 import java.nio.MappedByteBuffer;
@@ -9,11 +12,26 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.nio.channels.FileChannel;
-/** Instrumented code calls these instead of the JDK's methods of the same names. Time passes only in pauses. */
+/** Instrumented code calls these instead of the library methods of the same names. Time passes only in pauses. */
 public final class JdkSubstitutes {
     private static final long WALL_MS = new ManualClock().wallMs();
 
+    private static Random ids = new Random(0);
+
     private JdkSubstitutes() {}
+
+    /** Ids decide the order in hash tables, and the names of files. */
+    public static void seedIds(long seed) {
+        ids = new Random(seed);
+    }
+
+    public static UUID randomUUID() {
+        return new UUID(ids.nextLong(), ids.nextLong());
+    }
+
+    public static Uuid randomUuid() {
+        return new Uuid(ids.nextLong(Long.MAX_VALUE), ids.nextLong());
+    }
 
     public static long currentTimeMillis() {
         return WALL_MS;
