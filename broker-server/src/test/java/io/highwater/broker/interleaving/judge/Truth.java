@@ -73,7 +73,7 @@ public final class Truth {
             case NONE -> true;
             case NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH, OFFSET_NOT_AVAILABLE -> mayRefuse;
             case OFFSET_OUT_OF_RANGE -> offset < deletedBelow || offset > sharedEnd();
-            case OFFSET_MOVED_TO_TIERED_STORAGE -> isTiered;
+            case OFFSET_MOVED_TO_TIERED_STORAGE, REPLICA_NOT_AVAILABLE -> isTiered;
             case KAFKA_STORAGE_ERROR -> isDamaged || isClosing;
             default -> false;
         };

@@ -77,7 +77,11 @@ public final class JdkSubstitutes {
         return new ThreadlessPool(Integer.MAX_VALUE, factory);
     }
 
-    public static Executor delayedExecutor(long delay, TimeUnit unit, Executor executor) {
+    public static Executor delayedExecutor(long delay, TimeUnit unit) {
+return delayedExecutor(delay, unit, Runnable::run);
+}
+
+public static Executor delayedExecutor(long delay, TimeUnit unit, Executor executor) {
         return task -> Tasks.later(unit.toMillis(delay), () -> executor.execute(task));
     }
 

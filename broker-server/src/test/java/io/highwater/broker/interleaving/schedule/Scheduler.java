@@ -53,7 +53,8 @@ public final class Scheduler {
         final List<Object> monitors = new ArrayList<>();
 
         BooleanSupplier canGoOn = () -> true;
-        boolean hasEnded;
+        @Nullable Thread thread;
+boolean hasEnded;
         int accesses;
 
         boolean canRun() {
@@ -127,7 +128,7 @@ public final class Scheduler {
         }
     }
 
-    private void perform(Runnable operation) {
+    private void perform(Runnable operation) { running.thread = Thread.currentThread();
         try {
             operation.run();
             Tasks.finish();
@@ -139,6 +140,9 @@ public final class Scheduler {
     }
 
     private void chooseThread(String place) {
+if (running.thread != Thread.currentThread()) {
+throw abort("Substitutions must replace the thread that runs " + place);
+}
         if (++running.accesses % MAX_ACCESSES == 0) {
             throw abort("spins while the other thread stands still, at " + place);
         }
