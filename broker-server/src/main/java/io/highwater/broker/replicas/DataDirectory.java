@@ -187,12 +187,16 @@ final class DataDirectory implements ReplicaDirectory {
 
     /** Adds a closed log. The checkpoints contain these offsets from now on. */
     void addClosedLog(TopicIdPartition replica, ClosedLog known) {
-        closedLogs.put(replica, known);
+        synchronized (closedLogs) {
+            closedLogs.put(replica, known);
+        }
     }
 
     /** Removes a closed log, because it is open now, or no longer in this directory. */
     void removeClosedLog(TopicIdPartition replica) {
-        closedLogs.remove(replica);
+        synchronized (closedLogs) {
+            closedLogs.remove(replica);
+        }
     }
 
     /** Whether the next start could use a log without recovery although it needs one. */

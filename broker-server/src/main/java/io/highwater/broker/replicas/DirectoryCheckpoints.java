@@ -4,8 +4,10 @@ import io.highwater.broker.partition.Partition;
 import io.highwater.storage.dir.LogDirectory;
 import io.highwater.storage.dir.OffsetCheckpoint;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.ToLongFunction;
@@ -36,7 +38,8 @@ final class DirectoryCheckpoints {
 
     /**
      * @param partitions those with an open log in this directory
-     * @param closedLogs the closed logs in this directory, which must stay in the files
+     * @param closedLogs the closed logs in this directory, which must stay in the files. A log that closes or opens is
+     *     added to one of the two before it leaves the other, and this map is changed under its own lock
      */
     DirectoryCheckpoints(LogDirectory files, Set<Partition> partitions, Map<TopicIdPartition, ClosedLog> closedLogs) {
         this.files = files;
@@ -173,10 +176,11 @@ final class DirectoryCheckpoints {
         if (ended || isUpToDate(checkpoint, offset)) {
             return;
         }
+        Logs logs = logs();
         Map<TopicPartition, Long> offsets = new HashMap<>();
-        closedLogs.forEach(
+        logs.closed.forEach(
                 (replica, known) -> offsets.put(replica.topicPartition(), offsetOfClosed.applyAsLong(known)));
-        for (Partition partition : partitions) {
+        for (Partition partition : logs.open) {
             long value = offset.applyAsLong(partition);
             if (value >= 0) {
                 offsets.put(partition.topicPartition(), value);
@@ -216,8 +220,18 @@ final class DirectoryCheckpoints {
 
     private Set<TopicPartition> present() {
         Set<TopicPartition> names = new HashSet<>();
-        closedLogs.keySet().forEach(replica -> names.add(replica.topicPartition()));
-        partitions.forEach(partition -> names.add(partition.topicPartition()));
+        Logs logs = logs();
+        logs.closed.keySet().forEach(replica -> names.add(replica.topicPartition()));
+        logs.open.forEach(partition -> names.add(partition.topicPartition()));
         return names;
     }
+
+    /** Misses no log that closes or opens meanwhile. */
+    private Logs logs() {
+        synchronized (closedLogs) {
+            return new Logs(new ArrayList<>(partitions), new HashMap<>(closedLogs));
+        }
+    }
+
+    private record Logs(List<Partition> open, Map<TopicIdPartition, ClosedLog> closed) {}
 }
