@@ -27,10 +27,12 @@ public final class Coordinators implements RoleListener, ImageListener {
     private final Map<String, Coordinator<?>> byStateTopic = new ConcurrentHashMap<>();
 
     /** Replicas of state topics that lead. Guarded by itself, as {@link #elected}. */
-    private final Map<TopicPartition, Partition> leading = new HashMap<>();
+    private final Map<TopicPartition, Leader> leading = new HashMap<>();
 
     /** Leader epochs by partition that the coordinators have not learned of. */
     private final Map<Coordinator<?>, Map<Integer, Integer>> elected = new HashMap<>();
+
+    private record Leader(Partition replica, int epoch) {}
 
     /** Adds one, before the first image. */
     public void add(Coordinator<?> coordinator) {
@@ -47,16 +49,18 @@ public final class Coordinators implements RoleListener, ImageListener {
         synchronized (leading) {
             RoleView role = partition.role();
             if (role.leading()) {
-                leading.put(name, partition);
+                leading.put(name, new Leader(partition, role.leaderEpoch()));
                 elected.computeIfAbsent(coordinator, none -> new HashMap<>()).put(name.partition(), role.leaderEpoch());
-            } else if (leading.remove(name, partition)) {
+            } else if (isKnownAsLeader(partition)) {
+                // A replica can step down within its epoch. A resignation that names this epoch would count as late.
+                boolean isNewEpoch = role.leaderEpoch() > leading.remove(name).epoch;
                 elected.computeIfPresent(coordinator, (same, leaderEpochs) -> {
                     leaderEpochs.remove(name.partition());
                     return leaderEpochs.isEmpty() ? null : leaderEpochs;
                 });
                 coordinator.onResignation(
                         name.partition(),
-                        partition.isGone() ? OptionalInt.empty() : OptionalInt.of(role.leaderEpoch()));
+                        isNewEpoch && !partition.isGone() ? OptionalInt.of(role.leaderEpoch()) : OptionalInt.empty());
             }
         }
     }
@@ -67,7 +71,7 @@ public final class Coordinators implements RoleListener, ImageListener {
         Coordinator<?> coordinator = byStateTopic.get(name.topic());
         synchronized (leading) {
             RoleView role = partition.role();
-            if (coordinator != null && leading.get(name) == partition && role.leading()) {
+            if (coordinator != null && isKnownAsLeader(partition) && role.leading()) {
                 coordinator.onResignation(name.partition(), OptionalInt.empty());
                 coordinator.onElections(Map.of(name.partition(), role.leaderEpoch()));
             }
@@ -91,6 +95,11 @@ public final class Coordinators implements RoleListener, ImageListener {
             ImageChange.Original original = change.original();
             byStateTopic.values().forEach(each -> each.onMetadataUpdate(original.delta(), original.image()));
         }
+    }
+
+    private boolean isKnownAsLeader(Partition partition) {
+        Leader known = leading.get(partition.topicPartition());
+        return known != null && known.replica == partition;
     }
 
     /** New leaders and in-sync replicas do not: they change often, and no coordinator asks for them. */

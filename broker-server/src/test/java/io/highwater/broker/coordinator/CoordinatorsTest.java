@@ -101,6 +101,17 @@ class CoordinatorsTest {
     }
 
     @Test
+    void aReplicaThatStepsDownWithinItsEpochCoordinatesNoMore() {
+        node.create(OFFSETS, PARTITIONS);
+        assertThat(ask(0)).isEqualTo(Errors.NONE);
+        Partition partition = node.partitions.lookup(OFFSETS, 0).partition();
+
+        partition.follow(-1, partition.role().leaderEpoch(), 1);
+
+        assertThat(ask(0)).isEqualTo(Errors.NOT_COORDINATOR);
+    }
+
+    @Test
     void aLeadershipThatIsLostAtOnceIsNeverTakenUp() {
         node.listener = partition -> coordinators.onRoleChanged(partition); // and not yet that all roles are given
         TopicView topic = node.create(OFFSETS, PARTITIONS);
