@@ -114,6 +114,22 @@ class ArchitectureTest {
                         "org.jspecify.."));
     }
 
+    @Test
+    void withoutTheLockOnlyALogViewLeadsToSegments() {
+        String atStart = "LogLoader|DamageAtStart|LeaderEpochRepair|LogLifecycle";
+        String ofOwner =
+                "PartitionLog|LogWriter|WritePreparation|LogTruncation|LogRetention|RetentionPolicy|FutureTimestamps|LogInvariants";
+        Set<String> returnSegments = Set.of("first", "active", "all", "from", "floor", "higher");
+        check(noClasses()
+                .that()
+                .haveNameNotMatching(ROOT + "storage.log.(LogView|SegmentList|" + atStart + "|" + ofOwner + ")")
+                .should()
+                .accessTargetWhere(DescribedPredicate.describe(
+                        "a method of SegmentList that returns segments",
+                        access -> access.getTargetOwner().getName().equals(ROOT + "storage.log.SegmentList")
+                                && returnSegments.contains(access.getName()))));
+    }
+
     /** Kafka loads it from the jar of its module. */
     @Test
     void theBuiltInStoreNeedsNoOtherModule() {

@@ -26,7 +26,7 @@ public record FollowerAction(Kind kind, long offset) {
         TRUNCATE,
         /**
          * Remove all records and begin the log at {@link FollowerAction#offset}, then call
-         * {@link FollowerReplica#onRestartedAt}.
+         * {@link FollowerReplica#onTruncated} and {@link FollowerReplica#onLogStartRaised}.
          */
         RESTART,
         /** Request start and end of the leader's log, then call {@link FollowerReplica#onLeaderBounds}. */

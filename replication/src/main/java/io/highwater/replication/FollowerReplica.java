@@ -69,11 +69,6 @@ public final class FollowerReplica {
         highWatermark = Math.max(highWatermark, logStartOffset);
     }
 
-    /** All records were removed; the log begins at {@code offset}. */
-    public void onRestartedAt(long offset) {
-        highWatermark = offset;
-    }
-
     /**
      * The first offset to fetch in a leader epoch: the log end if the log has leader epochs, else the high watermark.
      *

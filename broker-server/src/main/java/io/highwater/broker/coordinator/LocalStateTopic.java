@@ -4,7 +4,9 @@ import io.highwater.broker.coordinator.txn.TransactionVerifier;
 import io.highwater.broker.limits.memory.HeapBound;
 import io.highwater.broker.partition.AppendOutcome;
 import io.highwater.broker.partition.HighWatermarkListener;
+import io.highwater.broker.partition.LeaderCommits;
 import io.highwater.broker.partition.Partition;
+import io.highwater.broker.partition.RoleView;
 import io.highwater.broker.replicas.PartitionLookup;
 import io.highwater.broker.replicas.Partitions;
 import io.highwater.coordination.runtime.StateTopic;
@@ -105,7 +107,9 @@ public final class LocalStateTopic implements StateTopic {
         // The end is read last, because it may increase meanwhile, and the others must not be above it.
         long logStartOffset = led.logStartOffset();
         long highWatermark = led.highWatermark();
-        return new Extent(logStartOffset, highWatermark, led.logEndOffset());
+        Extent extent = new Extent(logStartOffset, highWatermark, led.logEndOffset());
+        led(partition, leaderEpoch); // or these are the offsets of a follower
+        return extent;
     }
 
     @Override
@@ -125,18 +129,18 @@ public final class LocalStateTopic implements StateTopic {
     }
 
     @Override
-    public void listen(int partition, StateTopic.CommitListener listener) {
+    public void listen(int partition, int leaderEpoch, StateTopic.CommitListener listener) {
         Partition hosted = lookup(partition).partition();
-        if (hosted == null) {
-            return;
+        LeaderCommits commits = hosted == null ? null : hosted.commitsSince(leaderEpoch);
+        if (commits == null) {
+            return; // the resignation fails the coordinator's writes
         }
-        CommitSubscription subscription = new CommitSubscription(hosted, listener);
+        CommitSubscription subscription = new CommitSubscription(partition, commits, listener);
         CommitSubscription former = subscriptions.put(partition, subscription);
         if (former != null) {
             former.end();
         }
-        hosted.addHighWatermarkListener(subscription);
-        listener.onCommitted(partition, hosted.highWatermark());
+        commits.addListener(subscription);
     }
 
     @Override
@@ -165,30 +169,24 @@ public final class LocalStateTopic implements StateTopic {
 
     private Partition led(int partition, int leaderEpoch) {
         Partition hosted = hosted(partition);
-        if (!hosted.role().leading() || hosted.role().leaderEpoch() != leaderEpoch) {
+        RoleView role = hosted.role();
+        if (!role.leading() || role.leaderEpoch() != leaderEpoch) {
             throw new NotLeaderOrFollowerException(hosted.topicPartition() + " is not led here in epoch " + leaderEpoch
-                    + ", now " + hosted.role().leaderEpoch());
+                    + ", now " + role.leaderEpoch());
         }
         return hosted;
     }
 
     /** Passes the high watermark of one partition to a coordinator. */
-    private static final class CommitSubscription implements HighWatermarkListener {
-        private final Partition partition;
-        private final StateTopic.CommitListener listener;
-
-        CommitSubscription(Partition partition, StateTopic.CommitListener listener) {
-            this.partition = partition;
-            this.listener = listener;
-        }
-
+    private record CommitSubscription(int partition, LeaderCommits commits, StateTopic.CommitListener listener)
+            implements HighWatermarkListener {
         void end() {
-            partition.removeHighWatermarkListener(this);
+            commits.removeListener(this);
         }
 
         @Override
-        public void onHighWatermark(TopicPartition topicPartition, long highWatermark) {
-            listener.onCommitted(topicPartition.partition(), highWatermark);
+        public void onHighWatermark(long highWatermark) {
+            listener.onCommitted(partition, highWatermark);
         }
     }
 }

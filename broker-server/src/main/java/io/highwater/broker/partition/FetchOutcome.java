@@ -43,6 +43,28 @@ public record FetchOutcome(
         return error == Errors.NONE && diverging == null && slice.isEmpty() && highWatermark == fetchOffset;
     }
 
+    static FetchOutcome of(Errors error, ReadBounds bounds, LogSlice slice, @Nullable List<AbortedTxn> aborted) {
+        return new FetchOutcome(
+                error,
+                bounds.highWatermark(),
+                bounds.lastStableOffset(),
+                bounds.logStartOffset(),
+                slice,
+                aborted,
+                null,
+                NO_OTHER,
+                -1);
+    }
+
+    FetchOutcome withDiverging(EpochEnd end) {
+        return new FetchOutcome(
+                error, highWatermark, lastStableOffset, logStartOffset, slice, aborted, end, NO_OTHER, -1);
+    }
+
+    FetchOutcome withPreferredReplica(int id) {
+        return new FetchOutcome(error, highWatermark, lastStableOffset, logStartOffset, slice, aborted, null, id, -1);
+    }
+
     /** Nothing, because of {@code error}. */
     public static FetchOutcome refused(Errors error) {
         return refused(error, -1);

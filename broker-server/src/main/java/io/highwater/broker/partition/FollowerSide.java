@@ -234,12 +234,12 @@ public final class FollowerSide {
             Completions left = role.onFetched(log, response.answer.highWatermark(), log.logStartOffset(), false);
             return new Changed<>(new Handled.AwayTooLong(), left);
         }
-        AppendResult doubted = log.doubt(response.records, response.answer.highWatermark(), nowMs);
+        AppendResult gap = log.checkOffsetGaps(response.records, response.answer.highWatermark(), nowMs);
         if (response.records.isEmpty()) {
             return onAppended(response, AppendResult.NOTHING, log, role);
         }
-        if (doubted != null || tasks.directory().refusesRecords()) {
-            return onAppended(response, doubted != null ? doubted : noRoom(), log, role);
+        if (gap != null || tasks.directory().refusesRecords()) {
+            return onAppended(response, gap != null ? gap : noRoom(), log, role);
         }
         long wallMs = services.clock().wallMs();
         boolean mustBorrow = !log.preparation().canPrepare(response.records);
@@ -387,9 +387,9 @@ public final class FollowerSide {
      * watermark does not vouch for the epoch of a damaged end.
      */
     public @Nullable LogExtent extent(int leaderEpoch) {
-        return lock.findInLog((log, role) ->
+        return lock.findInLog((producers, role) ->
                 role.follower() != null && role.published().role().leaderEpoch() == leaderEpoch
-                        ? LogExtent.of(facts, Math.min(role.published().highWatermark(), log.readableEndOffset()))
+                        ? LogExtent.of(facts, Math.min(role.published().highWatermark(), shared.readableEndOffset()))
                         : null);
     }
 

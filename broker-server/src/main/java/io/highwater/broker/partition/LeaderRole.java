@@ -202,6 +202,9 @@ final class LeaderRole {
     /** Publishes the high watermark, and takes the requests that it answers. */
     Completions settle(LeaderReplica leads, List<InSyncReplicasProposal> proposals) {
         boolean progress = published.advance(log, leads.highWatermark());
+        if (progress) {
+            published.commits().advance(leads.highWatermark());
+        }
         return Completions.ofLeader(
                 progress,
                 delayed.takeCommitted(published.highWatermark()),

@@ -87,7 +87,7 @@ public final class LogCleaning implements CleanableLog {
         try (LogCompaction compaction = log.compaction()) {
             checkNotEnding();
             if (compaction == null) {
-                throw new CleaningAbortedException("segments are being deleted");
+                throw new CleaningAbortedException("the log is closed");
             }
             long nowMs = clock.wallMs();
             DirtyRange range = DirtyRange.of(this, compaction, nowMs);
@@ -214,8 +214,7 @@ public final class LogCleaning implements CleanableLog {
 
     @Override
     public Map<Long, LastBatch> lastBatches() throws CleaningAbortedException {
-        Map<Long, LastBatch> batches =
-                lock.findInLog((owned, role) -> owned.producers().lastBatches());
+        Map<Long, LastBatch> batches = lock.findInLog((producers, role) -> producers.lastBatches());
         if (batches == null) {
             throw new CleaningAbortedException("the log is being truncated");
         }

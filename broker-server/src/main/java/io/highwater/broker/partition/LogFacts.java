@@ -2,10 +2,10 @@ package io.highwater.broker.partition;
 
 import io.highwater.replication.EpochEnd;
 import io.highwater.replication.ReplicaLog;
-import io.highwater.storage.log.SharedLog;
+import io.highwater.storage.log.LogOffsets;
 
 /** The facts about a log that decisions need. Any thread. */
-record LogFacts(SharedLog log) implements ReplicaLog {
+record LogFacts(LogOffsets log) implements ReplicaLog {
     @Override
     public long logStartOffset() {
         return log.logStartOffset();

@@ -279,12 +279,12 @@ public final class Partition {
      * @return null unless it leads in that epoch, and knows what its predecessors have committed
      */
     public @Nullable LogSnapshot snapshotCommitted(int leaderEpoch) {
-        return lock.findInLog((owned, role) -> {
+        return lock.<@Nullable LogSnapshot>ask(role -> {
             RoleView now = state.role();
             boolean knows = now.leading()
                     && now.leaderEpoch() == leaderEpoch
                     && state.highWatermark() >= now.epochStartOffset();
-            return knows && !isGone() ? owned.snapshot(state.highWatermark()) : null;
+            return knows && !isGone() ? log.snapshot(state.highWatermark()) : null;
         });
     }
 
@@ -293,14 +293,11 @@ public final class Partition {
         return traffic;
     }
 
-    /** From now on {@code listener} learns of high watermarks, until removed or the partition goes away. */
-    public void addHighWatermarkListener(HighWatermarkListener listener) {
-        lock.addListener(listener);
-    }
-
-    /** Undoes {@link #addHighWatermarkListener}; a call under way may still arrive. */
-    public void removeHighWatermarkListener(HighWatermarkListener listener) {
-        lock.removeListener(listener);
+    /** The commits of the writes of a leader epoch; null unless this replica has been the leader ever since. */
+    public @Nullable LeaderCommits commitsSince(int leaderEpoch) {
+        RoleView role = state.role();
+        LeaderCommits commits = state.commits(); // of that role or a later one
+        return role.leading() && commits.firstEpoch() <= leaderEpoch ? commits : null;
     }
 
     DelayedFetches delayedFetches() {

@@ -7,6 +7,7 @@ import io.highwater.controlplane.ControlPlaneException;
 import io.highwater.replication.FetchPosition;
 import io.highwater.replication.InSyncReplicasProposal;
 import io.highwater.storage.log.PartitionLog;
+import io.highwater.storage.log.ProducerQueries;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -43,7 +44,6 @@ final class PartitionLock {
     private final ReplicaRole role;
     private final PartitionServices services;
     private final DelayedFetches delayedFetches = new DelayedFetches();
-    private final List<HighWatermarkListener> listeners = new CopyOnWriteArrayList<>();
     private final List<Runnable> fetchWatchers = new CopyOnWriteArrayList<>();
     private final EarlyTick earlyTick = new EarlyTick();
     private final WatchedLock lock = new WatchedLock();
@@ -132,13 +132,13 @@ final class PartitionLock {
         return answer(question);
     }
 
-    <T> T askLog(T ifLent, BiFunction<PartitionLog, ReplicaRole, T> question) {
-        return ask(itsRole -> isLent ? ifLent : question.apply(log, itsRole));
+    <T> T askProducers(T ifLent, Function<ProducerQueries, T> question) {
+        return ask(itsRole -> isLent ? ifLent : question.apply(log.producers()));
     }
 
     /** For what the log may not have: null, also while it is lent. */
-    <T> @Nullable T findInLog(BiFunction<PartitionLog, ReplicaRole, @Nullable T> question) {
-        return ask(itsRole -> isLent ? null : question.apply(log, itsRole));
+    <T> @Nullable T findInLog(BiFunction<ProducerQueries, ReplicaRole, @Nullable T> question) {
+        return ask(itsRole -> isLent ? null : question.apply(log.producers(), itsRole));
     }
 
     /** As {@link #ask}, but null if the lock is held while {@code isHung}: its holder may wait for the disk for ever. */
@@ -308,14 +308,6 @@ final class PartitionLock {
         return locked(() -> role.delayed().remove(awaited));
     }
 
-    void addListener(HighWatermarkListener listener) {
-        listeners.add(listener);
-    }
-
-    void removeListener(HighWatermarkListener listener) {
-        listeners.remove(listener);
-    }
-
     DelayedFetches delayedFetches() {
         return delayedFetches;
     }
@@ -337,9 +329,7 @@ final class PartitionLock {
             delayedFetches.onProgress();
         }
         if (left.progress()) {
-            for (HighWatermarkListener listener : listeners) {
-                listener.onHighWatermark(topicPartition, role.published().highWatermark());
-            }
+            role.published().commits().tellListeners();
         }
         for (InSyncReplicasProposal proposal : left.proposals()) {
             propose(proposal);

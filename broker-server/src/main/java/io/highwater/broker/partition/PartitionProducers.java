@@ -2,6 +2,7 @@ package io.highwater.broker.partition;
 
 import io.highwater.broker.time.Clock;
 import io.highwater.storage.damage.Damage;
+import io.highwater.storage.log.ProducerQueries;
 import io.highwater.storage.log.SharedLog;
 import io.highwater.storage.producer.ActiveProducer;
 import io.highwater.storage.producer.OpenTransaction;
@@ -26,17 +27,17 @@ public final class PartitionProducers {
 
     /** All that it knows. */
     public List<ActiveProducer> active() {
-        return lock.askLog(List.of(), (log, role) -> log.producers().active());
+        return lock.askProducers(List.of(), ProducerQueries::active);
     }
 
     /** Whether the producer is among the {@link #active} ones. */
     public boolean knows(long producerId) {
-        return lock.askLog(false, (log, role) -> log.producers().knows(producerId));
+        return lock.askProducers(false, producers -> producers.knows(producerId));
     }
 
     /** The same, unless it is only known from markers. */
     public boolean hasRecordsOf(long producerId) {
-        return lock.askLog(false, (log, role) -> log.producers().hasRecordsOf(producerId));
+        return lock.askProducers(false, producers -> producers.hasRecordsOf(producerId));
     }
 
     /** Forgets the producers that are only known from markers. */
@@ -50,7 +51,7 @@ public final class PartitionProducers {
     /** The open transaction that holds back the last stable offset; null if there is none. */
     public @Nullable OpenTransaction oldestTransaction() {
         long wallMs = clock.wallMs();
-        return lock.findInLog((log, role) -> log.producers().oldestTransaction(wallMs));
+        return lock.findInLog((producers, role) -> producers.oldestTransaction(wallMs));
     }
 
     /**
@@ -77,16 +78,12 @@ public final class PartitionProducers {
 
     /** The producers that have a transaction open. None while damaged records may hide a marker. */
     public List<ActiveProducer> openTransactions() {
-        return mayTellTransactions()
-                ? lock.askLog(List.of(), (log, role) -> log.producers().inTransactions())
-                : List.of();
+        return mayTellTransactions() ? lock.askProducers(List.of(), ProducerQueries::inTransactions) : List.of();
     }
 
     /** One of the {@link #openTransactions}, or null. */
     public @Nullable ActiveProducer openTransaction(long producerId) {
-        return mayTellTransactions()
-                ? lock.findInLog((log, role) -> log.producers().inTransaction(producerId))
-                : null;
+        return mayTellTransactions() ? lock.findInLog((producers, role) -> producers.inTransaction(producerId)) : null;
     }
 
     /** For one of the {@link #openTransactions}; see {@link io.highwater.storage.producer.ProducerStates#condemn}. */

@@ -3,11 +3,11 @@ package io.highwater.broker.partition;
 import io.highwater.replication.EpochEnd;
 import io.highwater.replication.LeaderAnswer;
 import io.highwater.replication.Refusal;
-import io.highwater.replication.ReplicaLog;
 import io.highwater.storage.codec.CodecUnavailableException;
 import io.highwater.storage.damage.Damage;
 import io.highwater.storage.damage.DamagedReadException;
 import io.highwater.storage.log.LogTiering;
+import io.highwater.storage.log.LogView;
 import io.highwater.storage.log.SharedLog;
 import io.highwater.storage.segment.AbortedTxn;
 import io.highwater.storage.segment.BatchHeader;
@@ -16,6 +16,7 @@ import io.highwater.storage.segment.TimestampedOffset;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Objects;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -23,7 +24,11 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.jspecify.annotations.Nullable;
 
-/** Reads from a partition. They need no lock. Any thread. Hot: {@link #fetch}, {@link #availableBytes}. */
+/**
+ * Reads from a partition, without its lock. Each takes its role, bounds, records and aborted transactions inside one
+ * {@link LogView}. The role is checked after the bounds are taken, so a deposed leader does not answer with a follower's.
+ * Any thread. Hot: {@link #fetch}, {@link #availableBytes}.
+ */
 public final class PartitionReads {
     /** More than any fetch asks for, so that a waiting one reads again. */
     private static final int PLENTY = Integer.MAX_VALUE;
@@ -34,17 +39,26 @@ public final class PartitionReads {
     private final SharedLog log;
     private final PublishedState state;
     private final ReplicaDirectory directory;
-    private final ReplicaLog facts;
 
     PartitionReads(SharedLog log, PublishedState state, ReplicaDirectory directory) {
         this.log = log;
         this.state = state;
         this.directory = directory;
-        this.facts = new LogFacts(log);
     }
 
     /** See {@link Partition#fetch}. */
     FetchOutcome fetch(FetchSpec spec) {
+        try {
+            return log.inOneState(view -> fetch(view, spec));
+        } catch (IOException | KafkaStorageException e) {
+            Damage known = log.damage().from(spec.fetchOffset(), Damage.Kind.RECORDS);
+            return FetchOutcome.refused(
+                    failed(e), known != null && known.contains(spec.fetchOffset()) ? known.endOffset() : -1);
+        }
+    }
+
+    private FetchOutcome fetch(LogView view, FetchSpec spec) throws IOException {
+        ReadBounds bounds = ReadBounds.of(view, state);
         Errors error = state.mayRead(spec.currentLeaderEpoch(), spec.leaderOnly());
         if (error != Errors.NONE) {
             return FetchOutcome.refused(error);
@@ -52,46 +66,36 @@ public final class PartitionReads {
         if (spec.follower() != null && mayHaveLostRecordsOf(spec)) {
             return FetchOutcome.refused(Errors.KAFKA_STORAGE_ERROR);
         }
-        // The watermarks must be read before the records.
-        long highWatermark = state.highWatermark();
-        long lastStableOffset = state.lastStableOffset();
+        long end = bounds.endFor(spec.isolation());
         if (spec.lastFetchedEpoch() != -1 && !state.role().leading()) { // a comparison; see FollowerSide.extent
-            highWatermark = Math.min(highWatermark, log.readableEndOffset());
-            lastStableOffset = Math.min(lastStableOffset, highWatermark);
+            bounds = bounds.committedAtMost(log.readableEndOffset());
         }
-        LeaderAnswer answer = LeaderAnswer.to(spec.fetchOffset(), spec.lastFetchedEpoch(), facts, highWatermark);
-        if (answer.refusal() == Refusal.MOVED_TO_TIER) {
-            return notLocal(spec.fetchOffset());
+        LeaderAnswer answer = LeaderAnswer.to(
+                spec.fetchOffset(), spec.lastFetchedEpoch(), new LogFacts(view), bounds.highWatermark());
+        if (answer.refusal() == Refusal.MOVED_TO_TIER) { // Kafka's followers take the log start from this error
+            return FetchOutcome.of(Errors.OFFSET_MOVED_TO_TIERED_STORAGE, bounds, NOTHING, null);
         }
         if (answer.refusal() != null) {
             return FetchOutcome.refused(Refusals.error(answer.refusal()));
         }
-        boolean committedOnly = spec.isolation() == Isolation.LAST_STABLE_OFFSET;
-        try {
-            LogSlice slice = answer.diverging() != null ? NOTHING : read(spec, bound(spec.isolation()));
-            if (slice == null) {
-                return notLocal(spec.fetchOffset()); // it has been deleted since the check
-            }
-            List<AbortedTxn> aborted = committedOnly ? abortedTransactions(slice) : null;
-            if (committedOnly && !slice.isEmpty() && spec.fetchOffset() < log.localStartOffset()) {
-                slice.release(); // the segments with its abort markers may have been deleted too, before they were read
-                return notLocal(spec.fetchOffset());
-            }
-            return new FetchOutcome(
-                    Errors.NONE,
-                    highWatermark,
-                    lastStableOffset,
-                    answer.logStartOffset(),
-                    slice,
-                    aborted,
-                    answer.diverging(),
-                    FetchOutcome.NO_OTHER,
-                    -1);
-        } catch (IOException | KafkaStorageException e) {
-            Damage known = log.damage().from(spec.fetchOffset(), Damage.Kind.RECORDS);
-            return FetchOutcome.refused(
-                    failed(e), known != null && known.contains(spec.fetchOffset()) ? known.endOffset() : -1);
+        EpochEnd diverging = answer.diverging();
+        LogSlice slice = diverging != null ? NOTHING : read(view, spec, end);
+        List<AbortedTxn> aborted =
+                spec.isolation() == Isolation.LAST_STABLE_OFFSET ? view.abortedTransactions(slice) : null;
+        view.keepSlice();
+        FetchOutcome outcome = FetchOutcome.of(Errors.NONE, bounds, slice, aborted);
+        return diverging == null ? outcome : outcome.withDiverging(diverging);
+    }
+
+    /** The fetch offset is within the local log. */
+    private LogSlice read(LogView view, FetchSpec spec, long bound) throws IOException {
+        if (spec.fetchOffset() == bound) {
+            return NOTHING; // most partitions of most fetches
         }
+        // The read ends before offsets with a wrong index. If it begins among them, the aborts are refused.
+        long refused = log.firstRefusedOffset(spec.fetchOffset(), spec.isolation() == Isolation.LAST_STABLE_OFFSET);
+        long end = refused > spec.fetchOffset() ? Math.min(bound, refused) : bound;
+        return Objects.requireNonNull(view.serve(spec.fetchOffset(), spec.maxBytes(), end, spec.minOneBatch()));
     }
 
     /** The history would call such a follower's log diverging, and it would remove what the repair needs. */
@@ -100,30 +104,17 @@ public final class PartitionReads {
         return lostEnd != null && follower.fetchOffset() > lostEnd.firstOffset();
     }
 
-    /** Kafka's followers take the log start from the error for a remote offset. */
-    private FetchOutcome notLocal(long offset) {
-        return offset >= log.logStartOffset() && offset < log.localStartOffset()
-                ? withWatermarks(Errors.OFFSET_MOVED_TO_TIERED_STORAGE, NOTHING, null)
-                : FetchOutcome.refused(Errors.OFFSET_OUT_OF_RANGE);
+    FetchOutcome withWatermarks(LogSlice slice, @Nullable List<AbortedTxn> aborted) {
+        return FetchOutcome.of(Errors.NONE, bounds(), slice, aborted);
     }
 
-    FetchOutcome withWatermarks(Errors error, LogSlice slice, @Nullable List<AbortedTxn> aborted) {
-        long lastStableOffset = state.lastStableOffset();
-        return new FetchOutcome(
-                error,
-                state.highWatermark(),
-                lastStableOffset,
-                log.logStartOffset(),
-                slice,
-                aborted,
-                null,
-                FetchOutcome.NO_OTHER,
-                -1);
+    ReadBounds bounds() {
+        return log.inOneState(view -> ReadBounds.of(view, state));
     }
 
     /** No records, and the last watermarks; also after the replica has stopped. */
     public FetchOutcome nothing() {
-        return withWatermarks(Errors.NONE, NOTHING, null);
+        return withWatermarks(NOTHING, null);
     }
 
     /**
@@ -132,18 +123,7 @@ public final class PartitionReads {
      */
     public FetchOutcome elsewhere(int currentLeaderEpoch, int replicaId) {
         Errors error = state.mayRead(currentLeaderEpoch, false);
-        return error != Errors.NONE
-                ? FetchOutcome.refused(error)
-                : new FetchOutcome(
-                        Errors.NONE,
-                        state.highWatermark(),
-                        state.lastStableOffset(),
-                        log.logStartOffset(),
-                        NOTHING,
-                        null,
-                        null,
-                        replicaId,
-                        -1);
+        return error != Errors.NONE ? FetchOutcome.refused(error) : nothing().withPreferredReplica(replicaId);
     }
 
     /**
@@ -151,19 +131,16 @@ public final class PartitionReads {
      * disk.
      */
     public long timestampAt(long offset) {
-        if (state.gone() != Errors.NONE || offset < log.localStartOffset() || offset >= state.highWatermark()) {
+        if (state.gone() != Errors.NONE) {
             return -1;
         }
-        LogSlice slice = null;
         try {
-            slice = log.read(offset, 1, state.highWatermark(), true);
-            return slice == null || slice.isEmpty() ? -1 : BatchHeader.firstTimestamp(slice.view(), 0);
+            return log.inOneState(view -> {
+                LogSlice slice = view.read(offset, 1, state.highWatermark(), true);
+                return slice == null || slice.isEmpty() ? -1 : BatchHeader.firstTimestamp(slice.view(), 0);
+            });
         } catch (IOException | RuntimeException e) {
             return -1; // a fetch fails as well, and reports it
-        } finally {
-            if (slice != null) {
-                slice.release();
-            }
         }
     }
 
@@ -172,49 +149,26 @@ public final class PartitionReads {
      * either. It looks at the last {@link #MAX_TAIL_BATCHES} batches. May wait for the disk.
      */
     public long endOfRecords(long end, boolean skipsAborted) throws IOException {
-        long found = end;
-        for (int i = 0; i < MAX_TAIL_BATCHES && found > log.localStartOffset(); i++) {
-            LogSlice slice = log.read(found - 1, 1, found, true);
-            if (slice == null || slice.isEmpty()) {
-                return found;
-            }
-            try {
+        return log.inOneState(view -> {
+            long found = end;
+            for (int i = 0; i < MAX_TAIL_BATCHES && found > view.localStartOffset(); i++) {
+                LogSlice slice = view.read(found - 1, 1, found, true);
+                if (slice == null || slice.isEmpty()) {
+                    break;
+                }
                 RecordBatch last = MemoryRecords.readableRecords(slice.view()).firstBatch();
-                if (!last.isControlBatch() && !(skipsAborted && isAborted(last, slice))) {
-                    return found;
+                if (!last.isControlBatch() && !(skipsAborted && isAborted(view, last, slice))) {
+                    break;
                 }
                 found = Math.min(found, last.baseOffset());
-            } finally {
-                slice.release();
             }
-        }
-        return found;
+            return found;
+        });
     }
 
-    private boolean isAborted(RecordBatch batch, LogSlice slice) throws IOException {
+    private static boolean isAborted(LogView view, RecordBatch batch, LogSlice slice) throws IOException {
         return batch.isTransactional()
-                && log.abortedTransactions(slice).stream().anyMatch(each -> each.producerId() == batch.producerId());
-    }
-
-    private List<AbortedTxn> abortedTransactions(LogSlice slice) throws IOException {
-        try {
-            return log.abortedTransactions(slice);
-        } catch (IOException | RuntimeException e) {
-            slice.release();
-            throw e;
-        }
-    }
-
-    private @Nullable LogSlice read(FetchSpec spec, long bound) throws IOException {
-        // Most partitions of most fetches have nothing new.
-        if (spec.fetchOffset() == bound && bound >= log.logStartOffset()) {
-            return NOTHING;
-        }
-        // The read ends before offsets with a wrong index. If it begins among them, the aborted transactions are
-        // refused.
-        long refused = log.firstRefusedOffset(spec.fetchOffset(), spec.isolation() == Isolation.LAST_STABLE_OFFSET);
-        long end = refused > spec.fetchOffset() ? Math.min(bound, refused) : bound;
-        return log.serve(spec.fetchOffset(), spec.maxBytes(), end, spec.minOneBatch());
+                && view.abortedTransactions(slice).stream().anyMatch(each -> each.producerId() == batch.producerId());
     }
 
     /** Whether a read from that offset is refused until a repair. */
@@ -274,34 +228,15 @@ public final class PartitionReads {
      * @param isolation what the reader may see; LOG_END for a replica
      */
     public OffsetOutcome offsetFor(long timestamp, int currentLeaderEpoch, Isolation isolation, boolean leaderOnly) {
-        Errors error = state.mayRead(currentLeaderEpoch, leaderOnly);
-        if (error != Errors.NONE) {
-            return OffsetOutcome.refused(error);
-        }
-        // A new leader does not know yet which records were committed before.
-        boolean behind = isolation != Isolation.LOG_END && state.role().epochStartOffset() > state.highWatermark();
         try {
-            if (timestamp == ListOffsetsRequest.LATEST_TIMESTAMP) {
-                return behind
-                        ? OffsetOutcome.refused(Errors.OFFSET_NOT_AVAILABLE)
-                        : new OffsetOutcome(
-                                Errors.NONE, bound(isolation), -1, state.role().leaderEpoch());
-            }
-            if (timestamp == ListOffsetsRequest.EARLIEST_TIMESTAMP) {
-                return outcome(log.earliest());
-            }
-            if (timestamp == ListOffsetsRequest.EARLIEST_LOCAL_TIMESTAMP) {
-                return outcome(log.earliestLocal());
-            }
-            if (timestamp == ListOffsetsRequest.LATEST_TIERED_TIMESTAMP
-                    || timestamp == ListOffsetsRequest.EARLIEST_PENDING_UPLOAD_TIMESTAMP) {
-                return tieredOffset(timestamp == ListOffsetsRequest.LATEST_TIERED_TIMESTAMP);
-            }
-            TimestampedOffset found = find(timestamp);
-            if (found != null && found.offset() < bound(isolation)) {
-                return outcome(found);
-            }
-            return behind ? OffsetOutcome.refused(Errors.OFFSET_NOT_AVAILABLE) : OffsetOutcome.NOTHING;
+            return log.inOneState(view -> {
+                ReadBounds bounds = ReadBounds.of(view, state);
+                RoleView role = state.role();
+                Errors error = state.mayRead(role, currentLeaderEpoch, leaderOnly);
+                return error != Errors.NONE
+                        ? OffsetOutcome.refused(error)
+                        : offsetFor(view, bounds, role, timestamp, isolation);
+            });
         } catch (IOException | KafkaStorageException e) {
             return OffsetOutcome.refused(failed(e));
         } catch (CodecUnavailableException e) {
@@ -309,18 +244,44 @@ public final class PartitionReads {
         }
     }
 
-    private @Nullable TimestampedOffset find(long timestamp) throws IOException {
-        if (timestamp == ListOffsetsRequest.MAX_TIMESTAMP) {
-            return log.offsetOfMaxTimestamp();
+    private OffsetOutcome offsetFor(LogView view, ReadBounds bounds, RoleView role, long timestamp, Isolation isolation)
+            throws IOException {
+        // A new leader does not know yet which records were committed before.
+        boolean behind = isolation != Isolation.LOG_END && role.epochStartOffset() > bounds.highWatermark();
+        if (timestamp == ListOffsetsRequest.LATEST_TIMESTAMP) {
+            return behind
+                    ? OffsetOutcome.refused(Errors.OFFSET_NOT_AVAILABLE)
+                    : new OffsetOutcome(Errors.NONE, bounds.endFor(isolation), -1, role.leaderEpoch());
         }
-        return timestamp < 0 ? null : log.offsetForTimestamp(timestamp);
+        if (timestamp == ListOffsetsRequest.EARLIEST_TIMESTAMP) {
+            return outcome(log.earliest());
+        }
+        if (timestamp == ListOffsetsRequest.EARLIEST_LOCAL_TIMESTAMP) {
+            return outcome(log.earliestLocal());
+        }
+        if (timestamp == ListOffsetsRequest.LATEST_TIERED_TIMESTAMP
+                || timestamp == ListOffsetsRequest.EARLIEST_PENDING_UPLOAD_TIMESTAMP) {
+            return tieredOffset(view, timestamp == ListOffsetsRequest.LATEST_TIERED_TIMESTAMP);
+        }
+        TimestampedOffset found = find(view, timestamp);
+        if (found != null && found.offset() < bounds.endFor(isolation)) {
+            return outcome(found);
+        }
+        return behind ? OffsetOutcome.refused(Errors.OFFSET_NOT_AVAILABLE) : OffsetOutcome.NOTHING;
+    }
+
+    private static @Nullable TimestampedOffset find(LogView view, long timestamp) throws IOException {
+        if (timestamp == ListOffsetsRequest.MAX_TIMESTAMP) {
+            return view.offsetOfMaxTimestamp();
+        }
+        return timestamp < 0 ? null : view.offsetForTimestamp(timestamp);
     }
 
     /** The last offset in the remote store, or the one behind it. */
-    private OffsetOutcome tieredOffset(boolean last) {
-        long start = log.logStartOffset();
+    private OffsetOutcome tieredOffset(LogView view, boolean last) {
+        long start = view.logStartOffset();
         long copiedEnd = log.tiering().copiedEndOffset();
-        boolean isKnown = copiedEnd != LogTiering.UNKNOWN || start == log.localStartOffset();
+        boolean isKnown = copiedEnd != LogTiering.UNKNOWN || start == view.localStartOffset();
         long offset = Math.max(copiedEnd, start) - (last ? 1 : 0);
         return log.settings().tiering().enabled() && isKnown && offset >= start
                 ? new OffsetOutcome(Errors.NONE, offset, -1, log.epochAt(offset))
@@ -329,12 +290,13 @@ public final class PartitionReads {
 
     /** Where the records of {@code leaderEpoch} end: offset and epoch -1 if that is not known. Leaders only. */
     public OffsetOutcome endOffsetForEpoch(int currentLeaderEpoch, int leaderEpoch) {
-        Errors error = state.mayRead(currentLeaderEpoch, true);
-        if (error != Errors.NONE) {
-            return OffsetOutcome.refused(error);
-        }
-        EpochEnd end = facts.endOffsetFor(leaderEpoch);
-        return new OffsetOutcome(Errors.NONE, end.offset(), -1, end.epoch());
+        return log.inOneState(view -> {
+            EpochEnd end = new LogFacts(view).endOffsetFor(leaderEpoch);
+            Errors error = state.mayRead(currentLeaderEpoch, true);
+            return error != Errors.NONE
+                    ? OffsetOutcome.refused(error)
+                    : new OffsetOutcome(Errors.NONE, end.offset(), -1, end.epoch());
+        });
     }
 
     /**
@@ -345,22 +307,16 @@ public final class PartitionReads {
      * @throws org.apache.kafka.common.errors.ApiException if not leader, offline, or the offset is outside the log
      */
     public MemoryRecords readToLoad(long offset, int maxBytes) {
-        Errors error = state.mayRead(-1, true);
-        if (error != Errors.NONE) {
-            throw error.exception();
-        }
         try {
-            LogSlice slice = log.readChecked(offset, maxBytes);
-            if (slice == null) {
-                throw Errors.OFFSET_OUT_OF_RANGE.exception();
-            }
-            try {
-                ByteBuffer copy = ByteBuffer.allocate(slice.sizeBytes());
-                copy.put(slice.view());
-                return MemoryRecords.readableRecords(copy.flip());
-            } finally {
-                slice.release();
-            }
+            return log.inOneState(view -> {
+                state.mayRead(-1, true).maybeThrow();
+                LogSlice slice = view.readChecked(offset, maxBytes);
+                if (slice == null) {
+                    throw Errors.OFFSET_OUT_OF_RANGE.exception();
+                }
+                return MemoryRecords.readableRecords(
+                        ByteBuffer.allocate(slice.sizeBytes()).put(slice.view()).flip());
+            });
         } catch (IOException | KafkaStorageException e) {
             throw failed(e).exception(e.getMessage());
         }
@@ -371,11 +327,8 @@ public final class PartitionReads {
         return state.lastStableOffset();
     }
 
-    /**
-     * The first offset that this reader must not get. Records from the high watermark on can be lost in an election, and
-     * those from the last stable offset on can still be aborted (KIP-98). Followers must get them to commit them.
-     */
-    long bound(Isolation isolation) {
+    /** As {@link ReadBounds#endFor} at this moment, to plan a read. */
+    private long bound(Isolation isolation) {
         return switch (isolation) {
             case LOG_END -> log.logEndOffset();
             case HIGH_WATERMARK -> state.highWatermark();

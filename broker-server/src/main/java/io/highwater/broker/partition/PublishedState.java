@@ -2,6 +2,7 @@ package io.highwater.broker.partition;
 
 import io.highwater.replication.Refusal;
 import io.highwater.storage.log.PartitionLog;
+import io.highwater.storage.log.SharedLog;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -10,16 +11,25 @@ import org.apache.kafka.common.protocol.Errors;
  * lock, except by {@link #onAcknowledged}. Hot.
  */
 final class PublishedState {
+    private final SharedLog log;
+
     private volatile RoleView role = RoleView.NONE;
     private volatile Assignment assignment = Assignment.NONE;
     private volatile long highWatermark;
     private volatile long lastStableOffset;
+
+    /** Of the latest time as leader. */
+    private volatile LeaderCommits commits = LeaderCommits.NONE;
 
     /** The end of the records that this leader has acknowledged without waiting for their commit. */
     private final AtomicLong acknowledgedOffset = new AtomicLong();
 
     /** The error for all requests after the replica was stopped; NONE before. Never changes back to NONE. */
     private volatile Errors gone = Errors.NONE;
+
+    PublishedState(SharedLog log) {
+        this.log = log;
+    }
 
     RoleView role() {
         return role;
@@ -28,6 +38,7 @@ final class PublishedState {
     void setRole(RoleView newRole) {
         if (newRole.leading() && !role.leading()) {
             acknowledgedOffset.set(0); // the log may have been truncated since it last led
+            commits = new LeaderCommits(newRole.leaderEpoch(), highWatermark);
         }
         role = newRole;
     }
@@ -44,8 +55,13 @@ final class PublishedState {
         return highWatermark;
     }
 
+    /** A truncation that removes a marker lowers it while the log is lent. */
     long lastStableOffset() {
-        return lastStableOffset;
+        return log.lastStableOffset(lastStableOffset);
+    }
+
+    LeaderCommits commits() {
+        return commits;
     }
 
     /** Returns whether readers may see more than before. */
@@ -57,8 +73,8 @@ final class PublishedState {
     }
 
     /** Tells the log of a high watermark, and sets both. Returns whether readers may see more than before. */
-    boolean advance(PartitionLog log, long newHighWatermark) {
-        log.onHighWatermark(newHighWatermark);
+    boolean advance(PartitionLog owned, long newHighWatermark) {
+        owned.onHighWatermark(newHighWatermark);
         return setWatermarks(newHighWatermark, log.lastStableOffset(newHighWatermark));
     }
 
@@ -91,8 +107,12 @@ final class PublishedState {
      * does not say.
      */
     Errors mayRead(int askedEpoch, boolean leaderOnly) {
+        return mayRead(role, askedEpoch, leaderOnly);
+    }
+
+    /** The same in a role that the caller has taken. */
+    Errors mayRead(RoleView now, int askedEpoch, boolean leaderOnly) {
         Errors reason = gone;
-        RoleView now = role;
         return reason != Errors.NONE
                 ? reason
                 : Refusals.error(Refusal.of(askedEpoch, leaderOnly, now.leaderEpoch(), now.leading()));

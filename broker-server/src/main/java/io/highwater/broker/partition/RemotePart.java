@@ -41,7 +41,7 @@ public final class RemotePart {
     /** Begins a read whose outcome {@link FetchOutcome#isRemote}. See {@link RemoteLogs#read}. */
     public RemoteRead read(FetchSpec spec, boolean isOptional) {
         // A follower may lack the marker that ends a remote transaction.
-        long upperBound = Math.min(log.localStartOffset(), reads.bound(spec.isolation()));
+        long upperBound = Math.min(log.localStartOffset(), reads.bounds().endFor(spec.isolation()));
         return new RemoteRead(spec.fetchOffset(), reads, remote.read(id, log, spec, upperBound, isOptional));
     }
 

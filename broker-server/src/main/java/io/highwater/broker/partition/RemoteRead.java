@@ -58,7 +58,7 @@ public final class RemoteRead {
         }
         RemoteLogs.Records records = hasRecords() ? result.join().orElseThrow() : null;
         if (records == null) {
-            return reads.withWatermarks(Errors.NONE, LogSlice.empty(offset, -1, -1), null);
+            return reads.withWatermarks(LogSlice.empty(offset, -1, -1), null);
         }
         ByteBuffer batches = records.batches();
         int firstBytes = batches.hasRemaining() ? BatchHeader.sizeInBytes(batches, 0) : 0;
@@ -66,11 +66,10 @@ public final class RemoteRead {
         int sizeBytes = firstBytes > maxBytes ? 0 : Math.min(batches.remaining(), maxBytes);
         takenBytes = sizeBytes;
         if (sizeBytes == 0) {
-            return reads.withWatermarks(Errors.NONE, LogSlice.empty(offset, -1, -1), records.aborted());
+            return reads.withWatermarks(LogSlice.empty(offset, -1, -1), records.aborted());
         }
         users.incrementAndGet();
-        return reads.withWatermarks(
-                Errors.NONE, LogSlice.of(offset, batches.slice(0, sizeBytes), this::leave), records.aborted());
+        return reads.withWatermarks(LogSlice.of(offset, batches.slice(0, sizeBytes), this::leave), records.aborted());
     }
 
     /** The reader uses only so many of the first bytes of the last outcome, and comes back for the rest. */

@@ -25,7 +25,7 @@ final class ReplicaRole {
     private final PartitionLog log;
     private final LogFacts facts;
     private final Membership membership;
-    private final PublishedState published = new PublishedState();
+    private final PublishedState published;
     private final DelayedOperations delayed = new DelayedOperations();
     private final LeaderRole asLeader;
     private ReplicaSettings settings;
@@ -36,6 +36,7 @@ final class ReplicaRole {
     ReplicaRole(int nodeId, PartitionLog log, Membership membership, ReplicaSettings settings, long highWatermark) {
         this.nodeId = nodeId;
         this.log = log;
+        this.published = new PublishedState(log);
         this.facts = new LogFacts(log);
         this.membership = membership;
         this.settings = settings;
@@ -189,14 +190,13 @@ final class ReplicaRole {
         return published.advance(owned, follows.highWatermark()) ? Completions.PROGRESS : Completions.NOTHING;
     }
 
-    /** The log is about to be lent for a truncation. From now on, readers no longer see the records that it removes. */
+    /**
+     * The log is about to be lent for a truncation. The high watermark only falls here: if the log begins anew at a higher
+     * offset, its uncommitted records are readable until it is back.
+     */
     void beginTruncation(FollowerAction step) {
         FollowerReplica follows = following();
-        if (step.kind() == FollowerAction.Kind.RESTART) {
-            follows.onRestartedAt(step.offset());
-        } else {
-            follows.onTruncated(Math.min(step.offset(), log.logEndOffset()));
-        }
+        follows.onTruncated(Math.min(step.offset(), log.logEndOffset()));
         published.advance(log, follows.highWatermark());
     }
 
@@ -204,6 +204,7 @@ final class ReplicaRole {
     void onLogBack() {
         if (follower != null) { // or else it was stopped meanwhile
             follower.onTruncated(log.logEndOffset());
+            follower.onLogStartRaised(log.localStartOffset());
             published.advance(log, follower.highWatermark());
         }
     }

@@ -121,7 +121,7 @@ final class LogParsers {
         if (slice != null && !slice.isEmpty()) {
             try {
                 assertThat(BatchHeader.lastOffset(slice.view(), 0)).isGreaterThanOrEqualTo(offset);
-                log.abortedTransactions(slice);
+                log.inOneState(view -> view.abortedTransactions(slice));
             } finally {
                 slice.release();
             }
@@ -130,9 +130,10 @@ final class LogParsers {
 
     private static boolean findsTimestamps(PartitionLog log) throws IOException {
         try {
-            boolean findsAll = log.offsetOfMaxTimestamp() != null;
+            boolean findsAll = log.inOneState(view -> view.offsetOfMaxTimestamp()) != null;
             for (long offset = 0; offset < END_OFFSET; offset += 2) {
-                findsAll &= log.offsetForTimestamp(TIME_MS + offset) != null;
+                long timeMs = TIME_MS + offset;
+                findsAll &= log.inOneState(view -> view.offsetForTimestamp(timeMs)) != null;
             }
             return findsAll;
         } catch (DamagedReadException refused) {

@@ -262,7 +262,12 @@ class FlushBeforeCommitTest {
 
     private static CompletableFuture<Long> nextCommit(Partition partition) {
         CompletableFuture<Long> committed = new CompletableFuture<>();
-        partition.addHighWatermarkListener((name, highWatermark) -> committed.complete(highWatermark));
+        long before = partition.highWatermark();
+        partition.commitsSince(partition.role().leaderEpoch()).addListener(highWatermark -> {
+            if (highWatermark > before) {
+                committed.complete(highWatermark);
+            }
+        });
         return committed;
     }
 

@@ -10,11 +10,13 @@ import io.vertx.core.Future;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
@@ -67,12 +69,32 @@ class FollowerSideTest {
     void aReaderOfAFollowerIsToldWhenMoreIsCommitted() {
         Partition partition = follower(Map.of());
         bring(partition, records(1, "a"), 0, 0);
-        var seen = new long[] {-1};
-        partition.addHighWatermarkListener((which, highWatermark) -> seen[0] = highWatermark);
+        var woken = new AtomicBoolean();
+        DelayedFetch fetch = new DelayedFetch(1, 1, room.clock, expired -> woken.set(!expired));
+        fetch.watch(partition, 0, Isolation.HIGH_WATERMARK, 1_000);
+        fetch.park(3_600_000);
+        assertThat(woken).isFalse();
 
         bring(partition, MemoryRecords.EMPTY, 1, 0);
 
-        assertThat(seen[0]).isEqualTo(1);
+        assertThat(woken).isTrue();
+    }
+
+    @Test
+    void onlyTheLeaderOfAWriteConfirmsIt() {
+        Partition partition = room.withFollower(Map.of());
+        List<Long> heard = new ArrayList<>();
+        partition.commitsSince(0).addListener(heard::add);
+
+        partition.follow(LEADER, 1, 1);
+        bring(partition, records(1, "a", "b"), 1, 0);
+        assertThat(partition.commitsSince(0)).isNull();
+        partition.lead(new Leadership(2, 2, List.of(1), List.of(1), List.of(), List.of()));
+
+        assertThat(partition.highWatermark()).isEqualTo(2);
+        assertThat(heard).containsOnly(0L);
+        assertThat(partition.commitsSince(0)).isNull();
+        assertThat(partition.commitsSince(2)).isNotNull();
     }
 
     @Test

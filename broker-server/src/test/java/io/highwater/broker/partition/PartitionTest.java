@@ -608,17 +608,18 @@ class PartitionTest {
     void commitsAreToldAfterwardsAndOnlyWhileSomebodyListens() {
         Partition partition = room.withFollower(Map.of());
         List<Long> heard = new ArrayList<>();
-        HighWatermarkListener listener = (of, highWatermark) -> heard.add(highWatermark);
-        partition.addHighWatermarkListener(listener);
+        HighWatermarkListener listener = heard::add;
+        LeaderCommits commits = partition.commitsSince(partition.role().leaderEpoch());
+        commits.addListener(listener);
 
         produce(partition, (short) 1, "a", "b");
-        assertThat(heard).isEmpty();
+        assertThat(heard).containsExactly(0L);
         follow(partition, 2);
-        partition.removeHighWatermarkListener(listener);
+        commits.removeListener(listener);
         produce(partition, (short) 1, "c");
         follow(partition, 3);
 
-        assertThat(heard).containsExactly(2L);
+        assertThat(heard).containsExactly(0L, 2L);
     }
 
     @Test

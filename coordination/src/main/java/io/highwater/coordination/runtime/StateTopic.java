@@ -96,8 +96,12 @@ public interface StateTopic {
      */
     CompletableFuture<Void> deleteRecords(int partition, int leaderEpoch, long beforeOffset);
 
-    /** Registers the listener of a partition. A partition has at most one; a new one replaces the old. */
-    void listen(int partition, CommitListener listener);
+    /**
+     * Registers the listener of a partition. A partition has at most one; a new one replaces the old. It gets high
+     * watermarks only while this broker has been the leader ever since that epoch: any other may be of records that have
+     * replaced the coordinator's.
+     */
+    void listen(int partition, int leaderEpoch, CommitListener listener);
 
     /** Removes that listener, if it is the present one. A call already under way may still arrive. */
     void unlisten(int partition, CommitListener listener);

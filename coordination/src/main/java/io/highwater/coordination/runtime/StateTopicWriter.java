@@ -63,9 +63,9 @@ final class StateTopicWriter implements PartitionWriter {
 
     @Override
     public void registerListener(TopicPartition partition, Listener listener) {
-        StateTopic.CommitListener ours = new RisingHighWatermark(partition, listener, terms);
+        StateTopic.CommitListener ours = new RisingHighWatermark(partition, listener);
         listeners.put(listener, ours);
-        topic.listen(partition.partition(), ours);
+        topic.listen(partition.partition(), terms.writingEpoch(partition.partition()), ours);
     }
 
     @Override
@@ -95,26 +95,20 @@ final class StateTopicWriter implements PartitionWriter {
         return topic.deleteRecords(partition.partition(), terms.writingEpoch(partition.partition()), beforeOffset);
     }
 
-    /**
-     * Passes on high watermarks that rise, and only in a term of this broker. The library breaks on one that falls, as
-     * when two calls overtake each other, and on one above what it has written, as when another broker leads already
-     * and this coordinator has not been unloaded yet.
-     */
+    /** Passes on high watermarks that rise. The library breaks on one that falls, as when two calls overtake each other. */
     private static final class RisingHighWatermark implements StateTopic.CommitListener {
         private final TopicPartition partition;
         private final Listener listener;
-        private final LeaderTerms terms;
         private long highest = -1;
 
-        RisingHighWatermark(TopicPartition partition, Listener listener, LeaderTerms terms) {
+        RisingHighWatermark(TopicPartition partition, Listener listener) {
             this.partition = partition;
             this.listener = listener;
-            this.terms = terms;
         }
 
         @Override
         public synchronized void onCommitted(int number, long highWatermark) {
-            if (highWatermark > highest && terms.writingEpoch(number) != LeaderTerms.NONE) {
+            if (highWatermark > highest) {
                 highest = highWatermark;
                 listener.onHighWatermarkUpdated(partition, highWatermark);
             }

@@ -148,7 +148,7 @@ public final class MemoryStateTopic implements StateTopic {
     }
 
     @Override
-    public void listen(int partition, CommitListener listener) {
+    public void listen(int partition, int leaderEpoch, CommitListener listener) {
         long highWatermark;
         synchronized (this) {
             log(partition).listeners.add(listener);

@@ -150,7 +150,7 @@ class KafkaDirectoriesIT {
         }
         for (long offset = log.logStartOffset(); found.isEmpty() && offset < log.logEndOffset(); offset++) {
             LogSlice slice = Objects.requireNonNull(log.read(offset, 1, log.logEndOffset(), true));
-            log.abortedTransactions(slice);
+            log.inOneState(view -> view.abortedTransactions(slice));
             slice.release();
         }
         return found;

@@ -180,7 +180,8 @@ final class Following {
             cluster.say("%d removes its whole log and begins at %d", broker.id, step.offset());
             cluster.history.onCutting(broker, log.logStartOffset(), replica.keepAsideFrom(step, log));
             log.restartAt(step.offset());
-            replica.onRestartedAt(step.offset());
+            replica.onTruncated(step.offset());
+            replica.onLogStartRaised(step.offset());
         }
         broker.setHighWatermark(replica.highWatermark());
     }

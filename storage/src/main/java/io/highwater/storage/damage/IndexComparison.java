@@ -42,6 +42,12 @@ abstract class IndexComparison {
     /** All batches have been compared. */
     void onEnd() {}
 
+    /** Leaves out the entries beyond so many bytes. */
+    final IndexComparison upTo(int sizeBytes) {
+        entries.limit(Math.min(entries.limit(), sizeBytes));
+        return this;
+    }
+
     final void onBatch(StoredBatch batch) throws IOException {
         if (flaw == null) {
             compare(batch);

@@ -71,10 +71,13 @@ public final class SegmentCheck {
 
     /** Reads the whole segment. */
     public static Result run(SegmentFacts segment, SegmentReader reader) throws IOException {
-        SegmentCheck check = new SegmentCheck(segment, reader);
-        Result result = check.run(true);
-        // An entry may have been read while it was written.
-        return segment.active() && result.badIndex != null ? check.run(true) : result;
+        return new SegmentCheck(segment, reader).run(true);
+    }
+
+    /** As {@link #run}, but judges only so many bytes of the two indexes, because an append may be writing the next. */
+    public static Result upTo(SegmentFacts segment, SegmentReader reader, int offsetIndexBytes, int timeIndexBytes)
+            throws IOException {
+        return new SegmentCheck(segment, reader).run(true, offsetIndexBytes, timeIndexBytes);
     }
 
     /** As {@link #run}, but does not judge the indexes. They only show where the segment ended. */
@@ -83,8 +86,12 @@ public final class SegmentCheck {
     }
 
     private Result run(boolean judgesIndexes) throws IOException {
-        IndexComparison offsets = new OffsetIndexComparison(segment);
-        IndexComparison times = new TimeIndexComparison(segment, offsets.isEmpty());
+        return run(judgesIndexes, Integer.MAX_VALUE, Integer.MAX_VALUE);
+    }
+
+    private Result run(boolean judgesIndexes, int offsetIndexBytes, int timeIndexBytes) throws IOException {
+        IndexComparison offsets = new OffsetIndexComparison(segment).upTo(offsetIndexBytes);
+        IndexComparison times = new TimeIndexComparison(segment, offsets.isEmpty()).upTo(timeIndexBytes);
         List<IndexComparison> indexes = judgesIndexes
                 ? List.of(new TxnIndexComparison(segment, reader), offsets, times)
                 : List.of(offsets, times);

@@ -1,6 +1,7 @@
 package io.highwater.storage.damage;
 
 import io.highwater.storage.segment.Segment;
+import io.highwater.storage.segment.SegmentCondition;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.Comparator;
@@ -14,9 +15,8 @@ import java.util.List;
  */
 public record TxnIndexChecksum(long baseOffset, long value) {
     /** Of a segment as it is now. */
-    public static TxnIndexChecksum of(Segment segment) {
-        return new TxnIndexChecksum(
-                segment.baseOffset(), Integer.toUnsignedLong(segment.condition().txnIndexChecksum()));
+    public static TxnIndexChecksum of(SegmentCondition segment) {
+        return new TxnIndexChecksum(segment.baseOffset(), Integer.toUnsignedLong(segment.txnIndexChecksum()));
     }
 
     /**
@@ -26,7 +26,7 @@ public record TxnIndexChecksum(long baseOffset, long value) {
      * @param endOffset the base offset of the next segment
      */
     public static boolean differs(List<TxnIndexChecksum> noted, Segment segment, long endOffset) {
-        TxnIndexChecksum now = of(segment);
+        TxnIndexChecksum now = of(segment.condition());
         int at = Collections.binarySearch(noted, now, Comparator.comparingLong(TxnIndexChecksum::baseOffset));
         int next = at >= 0 ? at + 1 : -at - 1;
         return (next < noted.size() && noted.get(next).baseOffset < endOffset)

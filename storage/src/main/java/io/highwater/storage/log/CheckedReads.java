@@ -42,7 +42,8 @@ final class CheckedReads {
 
     /** As {@link SegmentLease#read}. */
     @Nullable
-    LogSlice read(SegmentLease segment, long fetchOffset, int maxBytes, long upperBound, boolean minOneBatch)
+    LogSlice read(
+            LogView view, SegmentLease segment, long fetchOffset, int maxBytes, long upperBound, boolean minOneBatch)
             throws IOException {
         if (!minOneBatch && (maxBytes == 0 || !segment.mayOpen())) {
             return LogSlice.empty(fetchOffset, segment.baseOffset(), -1);
@@ -60,7 +61,7 @@ final class CheckedReads {
         if (range.isRefused()) {
             throw new CorruptRecordException(flaw);
         }
-        if (flaw != null) {
+        if (flaw != null && view.isCurrent()) {
             state.checks.watcher().onReadFailed(Math.max(fetchOffset, segment.baseOffset()), flaw);
         }
         return range.position() < 0
@@ -83,7 +84,7 @@ final class CheckedReads {
     /** Compaction explains a gap, but not one in which the indexes have entries. A check then finds which file is wrong. */
     private boolean isIndexedFrom(SegmentLease segment, long offset) throws IOException {
         if (offset >= segment.endOffset()
-                || segment.isOf(state.segments.active())
+                || segment.condition().isSame(state.segments.activeCondition())
                 || state.hasWrongIndex(segment.baseOffset())
                 || segment.isDamaged()) {
             return false;
@@ -124,10 +125,12 @@ final class CheckedReads {
         }
     }
 
-    /** Asks for a check of the segment, and returns what to throw. Any thread. */
-    DamagedReadException failed(SegmentLease segment, long offset, Throwable cause) {
+    /** Asks for a check of the segment, unless a change of the log may be the cause. Returns what to throw. */
+    DamagedReadException failed(LogView view, SegmentLease segment, long offset, Throwable cause) {
         long at = Math.max(offset, segment.baseOffset());
-        state.checks.watcher().onReadFailed(at, cause.toString());
+        if (view.isCurrent()) {
+            state.checks.watcher().onReadFailed(at, cause.toString());
+        }
         return new DamagedReadException(
                 "offset " + at + " of " + state.topicPartition + " cannot be read: " + cause.getMessage());
     }

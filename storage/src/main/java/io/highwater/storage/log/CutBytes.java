@@ -1,7 +1,6 @@
 package io.highwater.storage.log;
 
 import io.highwater.storage.dir.AsideFiles;
-import io.highwater.storage.segment.Segment;
 import io.highwater.storage.segment.SegmentFiles;
 import io.highwater.storage.segment.SegmentLease;
 import java.io.IOException;
@@ -17,19 +16,19 @@ import java.util.List;
  * @param segments the first one from {@code position} on, and all later ones
  * @param offset that the first copy is named after
  */
-record CutBytes(List<Segment> segments, int position, long offset) implements AsideFiles.Content {
+record CutBytes(List<SegmentLease> segments, int position, long offset) implements AsideFiles.Content {
     @Override
     public boolean writeTo(Path folder, long maxBytes) throws IOException {
         long leftBytes = maxBytes;
         boolean isWhole = true;
         for (int i = 0; i < segments.size() && leftBytes >= 0; i++) {
-            Segment segment = segments.get(i);
+            SegmentLease segment = segments.get(i);
             int from = i == 0 ? position : 0;
             long sizeBytes = segment.sizeBytes() - (long) from;
-            try (SegmentLease lease = segment.lease()) {
-                if (lease != null && sizeBytes > 0) {
+            try {
+                if (sizeBytes > 0) {
                     copy(
-                            lease,
+                            segment,
                             from,
                             Math.min(sizeBytes, leftBytes),
                             SegmentFiles.file(folder, i == 0 ? offset : segment.baseOffset(), SegmentFiles.LOG));

@@ -28,9 +28,9 @@ final class FetchedGaps {
         this.state = state;
     }
 
-    /** See {@link PartitionLog#doubt}. */
+    /** See {@link PartitionLog#checkOffsetGaps}. */
     @Nullable
-    AppendResult doubt(FetchedRecords fetched, long leaderHighWatermark, long nowMs) {
+    AppendResult check(FetchedRecords fetched, long leaderHighWatermark, long nowMs) {
         long gap = firstNewGap(fetched.bytes());
         if (gap < 0) {
             return null;

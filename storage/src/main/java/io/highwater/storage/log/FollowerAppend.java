@@ -55,7 +55,7 @@ final class FollowerAppend {
         }
         try {
             state.recentBatches.restore();
-            long start = state.logStartOffset;
+            long start = state.logStartOffset();
             if (first < state.logEndOffset) {
                 truncation.startAt(first, nowMs);
             }
@@ -76,7 +76,7 @@ final class FollowerAppend {
      * its file then starts with that batch, and its log start offset does not change.
      */
     private boolean startsInsideBatch() {
-        return state.logStartOffset == state.logEndOffset && fetched.lastOffset() >= state.logEndOffset;
+        return state.logStartOffset() == state.logEndOffset && fetched.lastOffset() >= state.logEndOffset;
     }
 
     private AppendResult corrupt(String why) {
@@ -91,7 +91,7 @@ final class FollowerAppend {
             if (batch.magic() >= RecordBatch.MAGIC_VALUE_V2) {
                 writer.assignEpoch(batch.partitionLeaderEpoch(), batch.baseOffset());
             }
-            writer.written(batch, segment);
+            writer.written(batch, segment, nowMs);
         }
         writer.publish(last + 1);
     }

@@ -4,6 +4,7 @@ import io.highwater.storage.damage.EpochRuns;
 import io.highwater.storage.epoch.LeaderEpoch;
 import io.highwater.storage.epoch.LeaderEpochHistory;
 import io.highwater.storage.segment.Segment;
+import io.highwater.storage.segment.SegmentLease;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -113,11 +114,13 @@ final class LeaderEpochRepair {
 
     private static boolean beginsBefore(Segment segment, long start, LeaderEpoch first) throws IOException {
         AtomicBoolean isBefore = new AtomicBoolean();
-        SegmentBatches.anyMatch(segment, start, first.startOffset() + Integer.MAX_VALUE, batch -> {
-            int epoch = batch.partitionLeaderEpoch();
-            isBefore.set(epoch >= 0 && epoch <= first.epoch() && batch.baseOffset() < first.startOffset());
-            return true;
-        });
+        try (SegmentLease lease = Objects.requireNonNull(segment.lease())) {
+            SegmentBatches.anyMatch(lease, start, first.startOffset() + Integer.MAX_VALUE, batch -> {
+                int epoch = batch.partitionLeaderEpoch();
+                isBefore.set(epoch >= 0 && epoch <= first.epoch() && batch.baseOffset() < first.startOffset());
+                return true;
+            });
+        }
         return isBefore.get();
     }
 }

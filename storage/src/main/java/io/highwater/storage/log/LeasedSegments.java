@@ -6,37 +6,39 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * The segments that a log had at one moment, for a walk without the partition's lock. They stay readable if a
- * compaction or a repair replaces them, and then keep their files open until the walk ends. Only those of a closed or
- * failed log may refuse a lease.
+ * The segments of one state of a log, for work that takes too long to be repeated. They stay readable if they are deleted
+ * or replaced, and then keep their files open until this is closed. Those of a closed log are left out.
+ *
+ * @param all ascending
  */
-final class LeasedSegments implements AutoCloseable {
-    private final List<Segment> segments;
-    private final List<SegmentLease> leases;
-
-    private LeasedSegments(List<Segment> segments) {
-        this.segments = segments;
-        this.leases =
-                segments.stream().map(Segment::lease).filter(Objects::nonNull).toList();
+record LeasedSegments(List<SegmentLease> all) implements AutoCloseable {
+    /** Any thread. See {@link LogView#keepSegments}. */
+    static LeasedSegments between(LogState state, long from, long to) {
+        return LogView.inOneState(state, view -> view.keepSegments(from, to));
     }
 
-    /** See {@link SegmentList#from}. */
-    static LeasedSegments from(LogState state, long offset) {
-        while (true) {
-            LeasedSegments leased = new LeasedSegments(state.segments.from(offset));
-            if (leased.leases.size() == leased.segments.size() || state.whyUnusable() != null) {
-                return leased;
-            }
-            leased.close(); // one has just left the log
+    /** Owner. */
+    static LeasedSegments of(List<Segment> segments) {
+        return new LeasedSegments(
+                segments.stream().map(Segment::lease).filter(Objects::nonNull).toList());
+    }
+
+    /** The one with an offset, or else the first one, and all later ones. */
+    List<SegmentLease> from(long offset) {
+        int first = Math.max(0, all.size() - 1);
+        while (first > 0 && all.get(first).baseOffset() > offset) {
+            first--;
         }
+        return all.subList(first, all.size());
     }
 
-    List<Segment> segments() {
-        return segments;
+    /** Whether the first one begins at or below an offset. */
+    boolean reachesBackTo(long offset) {
+        return !all.isEmpty() && all.get(0).baseOffset() <= offset;
     }
 
     @Override
     public void close() {
-        leases.forEach(SegmentLease::close);
+        all.forEach(SegmentLease::close);
     }
 }

@@ -1,6 +1,6 @@
 package io.highwater.storage.log;
 
-import io.highwater.storage.segment.Segment;
+import io.highwater.storage.segment.SegmentCondition;
 import io.highwater.storage.segment.SegmentLease;
 import java.io.IOException;
 import java.util.List;
@@ -26,28 +26,28 @@ public record LogAges(
     /** The records below {@code endOffset} were deleted. The reason completes "because". */
     public record Deletion(long atMs, long endOffset, String reason) {}
 
-    /** Null if the first segment is being deleted, or the log is closed. */
-    static @Nullable LogAges of(LogState state) throws IOException {
-        List<Segment> segments = state.segments.from(state.localStartOffset);
-        try (SegmentLease first = segments.get(0).lease()) {
-            if (first == null) {
-                return null;
-            }
-            Deletion last = state.lastDeletion;
-            return new LogAges(
-                    state.logEndOffset == 0 ? first.modifiedMs() : writtenMs(state.segments.all()),
-                    new FirstSegment(first.lastUsedMs(), first.sizeBytes(), segments.size() == 1),
-                    segments.stream().anyMatch(each -> each.condition().hasAborted()),
-                    last != null && last.endOffset == state.logStartOffset ? last : null);
+    /** Null if the log is closed. */
+    static @Nullable LogAges of(LogState state, LogView view) throws IOException {
+        long writtenMs = writtenMs(state, view);
+        SegmentLease first = view.segmentAt(view.localStartOffset());
+        if (first == null) {
+            return null;
         }
+        List<SegmentCondition> segments = state.segments.conditionsFrom(view.localStartOffset());
+        Deletion last = state.lastDeletion;
+        return new LogAges(
+                view.logEndOffset() == 0 ? first.modifiedMs() : writtenMs,
+                new FirstSegment(first.lastUsedMs(), first.sizeBytes(), segments.size() == 1),
+                segments.stream().anyMatch(SegmentCondition::hasAborted),
+                last != null && last.endOffset == view.logStartOffset() ? last : null);
     }
 
-    private static long writtenMs(List<Segment> segments) {
+    private static long writtenMs(LogState state, LogView view) {
+        List<SegmentCondition> segments = state.segments.conditions();
         for (int i = segments.size() - 1; i >= 0; i--) {
-            try (SegmentLease lease = segments.get(i).lease()) {
-                if (lease != null && !lease.isEmpty()) {
-                    return lease.modifiedMs();
-                }
+            SegmentLease segment = view.segmentAt(segments.get(i).baseOffset());
+            if (segment != null && !segment.isEmpty()) {
+                return segment.modifiedMs();
             }
         }
         return -1;

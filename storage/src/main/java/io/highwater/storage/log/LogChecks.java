@@ -14,7 +14,7 @@ import io.highwater.storage.damage.TxnIndexChecksum;
 import io.highwater.storage.damage.Witnesses;
 import io.highwater.storage.epoch.LeaderEpoch;
 import io.highwater.storage.epoch.LeaderEpochHistory;
-import io.highwater.storage.segment.Segment;
+import io.highwater.storage.segment.SegmentCondition;
 import io.highwater.storage.segment.SegmentLease;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -72,8 +72,8 @@ public final class LogChecks {
     }
 
     @Nullable
-    AppendResult doubt(FetchedRecords fetched, long leaderHighWatermark, long nowMs) {
-        return gaps.doubt(fetched, leaderHighWatermark, nowMs);
+    AppendResult checkOffsetGaps(FetchedRecords fetched, long leaderHighWatermark, long nowMs) {
+        return gaps.check(fetched, leaderHighWatermark, nowMs);
     }
 
     /** Whether {@link #correctEpochs} has something to do. */
@@ -88,7 +88,7 @@ public final class LogChecks {
             return null;
         }
         List<LeaderEpoch> before = state.epochs.entries();
-        wrong.batches.correct(state.epochs, state.logStartOffset, wrong.logEndOffset);
+        wrong.batches.correct(state.epochs, state.logStartOffset(), wrong.logEndOffset);
         if (before.equals(state.epochs.entries())) {
             return null;
         }
@@ -116,7 +116,8 @@ public final class LogChecks {
     /** The start has compared the history with the active segment, and each append since has added its epoch. */
     private Witnesses witnesses(long baseOffset) {
         int latest = state.epochs.latestEpoch();
-        boolean isCurrent = latest >= 0 && baseOffset == state.segments.active().baseOffset();
+        boolean isCurrent =
+                latest >= 0 && baseOffset == state.segments.activeCondition().baseOffset();
         int maxEpoch = isCurrent ? latest : Math.max(latest, state.leaderEpochAtStart);
         return new Witnesses(
                 state.files.directory(), state.epochs.entries(), maxEpoch, state.damage.gapsBelow(), List.of());
@@ -129,7 +130,7 @@ public final class LogChecks {
      * @return {@link #segmentBehind}
      */
     public long check(long offset, SegmentReader reader) throws IOException {
-        long wanted = Math.max(offset, state.localStartOffset);
+        long wanted = Math.max(offset, state.localStartOffset());
         for (int look = 0; look < MAX_LOOKS && !tryToCheck(wanted, reader); look++) {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
         }
@@ -138,31 +139,36 @@ public final class LogChecks {
 
     /** The base offset of the segment behind the one that {@link #check} takes; {@link Long#MAX_VALUE} if there is none. */
     public long segmentBehind(long offset) {
-        Segment next = state.segments.higher(Math.max(offset, state.localStartOffset));
+        SegmentCondition next = state.segments.conditionAbove(Math.max(offset, state.localStartOffset()));
         return next == null ? Long.MAX_VALUE : next.baseOffset();
     }
 
     private boolean tryToCheck(long offset, SegmentReader reader) throws IOException {
         int truncations = state.truncations();
         boolean wasTruncating = truncating;
-        Segment segment = state.segments.floor(offset);
+        SegmentCondition segment = state.segments.conditionAt(offset);
         if (segment == null || state.whyUnusable() != null) {
             return true;
         }
-        boolean active = segment == state.segments.active();
+        // Zeros follow the batches, and the indexes are not trimmed yet, as in the active segment.
+        boolean active = segment.isSame(state.segments.activeCondition()) || segment.hasZeros();
         int sizeBytes = segment.sizeBytes();
         long endOffset = segment.endOffset();
         // An append publishes the end of the log last, after the epochs and the transaction index.
         if (wasTruncating
                 || sizeBytes != segment.sizeBytes()
                 || endOffset > state.logEndOffset
-                || !segment.condition().hasFinalNames()) {
+                || !segment.hasFinalNames()) {
             return false;
         }
         if (endOffset > segment.baseOffset()) {
-            SegmentCheck.Result result =
-                    SegmentCheck.run(facts(segment.baseOffset(), endOffset, sizeBytes, active), reader);
-            Path shortened = result.damage().isEmpty() ? segment.condition().changedIndex(active) : null;
+            SegmentFacts facts = facts(segment.baseOffset(), endOffset, sizeBytes, active);
+            SegmentCheck.Result result = SegmentCheck.run(facts, reader);
+            if (active && result.badIndex() != null) { // an append may have stored half of an entry
+                result = SegmentCheck.upTo(
+                        facts, reader, segment.completeOffsetIndexBytes(), segment.completeTimeIndexBytes());
+            }
+            Path shortened = result.damage().isEmpty() ? segment.changedIndex(active) : null;
             if (shortened != null) {
                 long base = segment.baseOffset();
                 Damage cut = new Damage(
@@ -177,27 +183,29 @@ public final class LogChecks {
         return true;
     }
 
-    private void compareEpochs(Segment segment, int truncations, EpochRuns runs, SegmentReader reader)
+    private void compareEpochs(SegmentCondition segment, int truncations, EpochRuns runs, SegmentReader reader)
             throws IOException {
         long logEndOffset = state.logEndOffset;
         List<LeaderEpoch> history = state.epochs.entries();
-        long offset =
-                runs.firstContradiction(history, Math.max(state.localStartOffset, state.logStartOffset), logEndOffset);
+        long offset = runs.firstContradiction(
+                history, Math.max(state.localStartOffset(), state.logStartOffset()), logEndOffset);
         if (offset < 0) {
             return;
         }
-        List<Segment> all = state.segments.all();
-        List<Long> bases = all.stream().map(Segment::baseOffset).toList();
-        if (!all.contains(segment) || truncations != state.truncations()) {
+        List<SegmentCondition> all = state.segments.conditions();
+        List<Long> bases = all.stream().map(SegmentCondition::baseOffset).toList();
+        int at = bases.indexOf(segment.baseOffset());
+        if (at < 0 || !segment.isSame(all.get(at)) || truncations != state.truncations()) {
             return;
         }
-        EpochRuns around = EpochRuns.around(bases, all.indexOf(segment), history, base -> {
-            Segment other = all.get(Collections.binarySearch(bases, base));
+        EpochRuns around = EpochRuns.around(bases, at, history, base -> {
+            SegmentCondition other = all.get(Collections.binarySearch(bases, base));
             int sizeBytes = other.sizeBytes();
-            return other == segment
+            return other.isSame(segment)
                     ? runs
                     : SegmentCheck.ofBatches(
-                                    facts(base, other.endOffset(), sizeBytes, other == all.get(all.size() - 1)), reader)
+                                    facts(base, other.endOffset(), sizeBytes, other.isSame(all.get(all.size() - 1))),
+                                    reader)
                             .epochs();
         });
         wrongEpochs.set(new WrongEpochs(offset, around, logEndOffset, truncations));
@@ -205,9 +213,9 @@ public final class LogChecks {
     }
 
     /** Owner. A truncation has passed bad bytes. */
-    void onFound(Segment segment, Damage damage) {
-        segment.condition().markDamaged();
-        Damage harm = damage.within(state.localStartOffset, Long.MAX_VALUE);
+    void onFound(SegmentCondition segment, Damage damage) {
+        segment.markDamaged();
+        Damage harm = damage.within(state.localStartOffset(), Long.MAX_VALUE);
         if (harm != null) {
             state.damage.add(harm).forEach(watcher::onFound);
         }
@@ -220,11 +228,11 @@ public final class LogChecks {
                 .forEach(watcher::onFound);
     }
 
-    private synchronized List<Damage> add(Segment segment, int truncations, SegmentCheck.Result result) {
+    private synchronized List<Damage> add(SegmentCondition segment, int truncations, SegmentCheck.Result result) {
         if (truncating
                 || truncations != state.truncations()
                 || state.whyUnusable() != null
-                || state.segments.floor(segment.baseOffset()) != segment) {
+                || !segment.isSame(state.segments.conditionAt(segment.baseOffset()))) {
             return List.of();
         }
         if (result.showsCompaction() && gapsBelow() < segment.endOffset()) {
@@ -233,9 +241,9 @@ public final class LogChecks {
         List<Damage> added = new ArrayList<>();
         for (Damage damage : result.damage()) {
             if (damage.kind() == Damage.Kind.RECORDS) {
-                segment.condition().markDamaged();
+                segment.markDamaged();
             }
-            Damage harm = damage.within(state.localStartOffset, Long.MAX_VALUE);
+            Damage harm = damage.within(state.localStartOffset(), Long.MAX_VALUE);
             if (harm != null) {
                 added.addAll(state.damage.add(harm));
             }
@@ -250,14 +258,14 @@ public final class LogChecks {
                 endOffset,
                 sizeBytes,
                 active,
-                state.localStartOffset,
+                state.localStartOffset(),
                 gapsBelow(),
                 witnesses(baseOffset));
     }
 
     /** Compaction may have removed offsets below it. */
     long gapsBelow() {
-        boolean compacted = state.settings.compaction().compact() || state.firstDirtyOffset > state.localStartOffset;
+        boolean compacted = state.settings.compaction().compact() || state.firstDirtyOffset > state.localStartOffset();
         return compacted ? Long.MAX_VALUE : state.damage.gapsBelow();
     }
 
@@ -272,7 +280,7 @@ public final class LogChecks {
 
     /** Owner; also after a recovery. Stores at once, or after a crash the damage would be that of new records. */
     void onTruncated() {
-        state.damage.keepWithin(state.localStartOffset, state.logEndOffset);
+        state.damage.keepWithin(state.localStartOffset(), state.logEndOffset);
         synchronized (this) {
             truncating = false;
         }
@@ -284,14 +292,14 @@ public final class LogChecks {
 
     /** Owner. */
     synchronized void onLogStartRaised() {
-        state.damage.keepWithin(state.localStartOffset, Long.MAX_VALUE);
+        state.damage.keepWithin(state.localStartOffset(), Long.MAX_VALUE);
         storeSoon();
     }
 
     /** Notes the checksums of the transaction indexes for the next start. Waits for the disk if they have changed. */
     void noteTxnIndexes() {
-        state.damage.expectTxnIndexes(state.segments.all().stream()
-                .filter(segment -> segment.condition().hasAborted())
+        state.damage.expectTxnIndexes(state.segments.conditions().stream()
+                .filter(SegmentCondition::hasAborted)
                 .map(TxnIndexChecksum::of)
                 .toList());
         store();
@@ -317,14 +325,14 @@ public final class LogChecks {
     /** Only of files that no crash can shorten. A damaged segment keeps the size that it should have. */
     private NavigableMap<Long, Integer> sizes(Map<Long, Integer> former) {
         NavigableMap<Long, Integer> sizes = new TreeMap<>();
-        List<Segment> all = state.segments.all();
+        List<SegmentCondition> all = state.segments.conditions();
         long gapsBelow = gapsBelow();
         for (int i = 0; i + 1 < all.size() && all.get(i).baseOffset() < gapsBelow; i++) {
-            Segment segment = all.get(i);
+            SegmentCondition segment = all.get(i);
             long base = segment.baseOffset();
             boolean isFlushed = former.containsKey(base) || all.get(i + 1).baseOffset() <= state.recoveryPoint();
-            int sizeBytes = segment.condition().isDamaged() ? former.getOrDefault(base, 0) : segment.sizeBytes();
-            if (isFlushed && sizeBytes > 0 && segment.condition().hasFinalNames()) {
+            int sizeBytes = segment.isDamaged() ? former.getOrDefault(base, 0) : segment.sizeBytes();
+            if (isFlushed && sizeBytes > 0 && segment.hasFinalNames()) {
                 sizes.put(base, sizeBytes);
             }
         }

@@ -9,7 +9,6 @@ import io.highwater.storage.segment.SegmentLease;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Leases on a log's segments for a compaction, which replaces some of them by a new one. Appends, retention and
@@ -23,36 +22,21 @@ public final class LogCompaction implements AutoCloseable {
 
     private final LogState state;
     private final SegmentsToDelete segmentsToDelete;
-    private final List<Segment> segments;
-    private final List<SegmentLease> leases = new ArrayList<>();
+    private final List<SegmentLease> leases;
     private final int truncations;
     private final long stableOffset;
 
-    private LogCompaction(LogState state, SegmentsToDelete segmentsToDelete) {
+    LogCompaction(LogState state, LogView view, SegmentsToDelete segmentsToDelete) {
         this.state = state;
         this.segmentsToDelete = segmentsToDelete;
-        this.truncations = state.truncations(); // first: a truncation in between is noticed
-        this.stableOffset = Math.min(state.logEndOffset, state.producers.firstUnstableOffset());
-        this.segments = state.segments.all();
-    }
-
-    /** Null if a segment is being deleted right now, or the log is closed. */
-    static @Nullable LogCompaction begin(LogState state, SegmentsToDelete segmentsToDelete) {
-        LogCompaction compaction = new LogCompaction(state, segmentsToDelete);
-        for (Segment segment : compaction.segments) {
-            SegmentLease lease = segment.lease();
-            if (lease == null) {
-                compaction.close();
-                return null;
-            }
-            compaction.leases.add(lease);
-        }
-        return compaction;
+        this.truncations = state.truncations();
+        this.stableOffset = Math.min(view.logEndOffset(), state.producers.firstUnstableOffset());
+        this.leases = view.keepSegments(0, Long.MAX_VALUE).all();
     }
 
     /** All segments, the last one active. */
     public List<SegmentLease> segments() {
-        return List.copyOf(leases);
+        return leases;
     }
 
     /** Each transaction that begins below it has its marker in {@link #segments}. */
@@ -62,12 +46,12 @@ public final class LogCompaction implements AutoCloseable {
 
     /** Whether retention has deleted the segment meanwhile, and so all before it. */
     public boolean isDeleted(SegmentLease segment) {
-        return segment.baseOffset() < state.segments.first().baseOffset();
+        return segment.baseOffset() < state.segments.firstBaseOffset();
     }
 
     /** All below has been compacted; the log start if nothing has. */
     public long firstDirtyOffset() {
-        return Math.max(state.localStartOffset, state.firstDirtyOffset);
+        return Math.max(state.localStartOffset(), state.firstDirtyOffset);
     }
 
     /** Whether the disk has room for so many bytes more. */
@@ -96,9 +80,8 @@ public final class LogCompaction implements AutoCloseable {
     /** The segments from an offset on whose indexes {@link #abortedTransactions} uses for the records below it. */
     public List<SegmentLease> withAbortsBehind(long offset) throws IOException {
         List<SegmentLease> found = new ArrayList<>();
-        for (int i = 0; i < leases.size(); i++) {
-            SegmentLease lease = leases.get(i);
-            if (lease.baseOffset() >= offset && segments.get(i).condition().hasAborted()) {
+        for (SegmentLease lease : leases) {
+            if (lease.baseOffset() >= offset && lease.hasAborted()) {
                 found.add(lease);
                 if (lease.collectAborted(offset, offset, new ArrayList<>())) {
                     break;
@@ -126,10 +109,9 @@ public final class LogCompaction implements AutoCloseable {
     /** As {@link #replace}, whatever the topic's policy: for a repair. */
     public boolean swap(PartitionLog owned, List<SegmentLease> group, Segment compacted) {
         assert owned.state == state;
-        int first = leases.indexOf(group.get(0));
-        List<Segment> sources = segments.subList(first, first + group.size());
-        compacted.endsAt(sources.get(sources.size() - 1).endOffset());
-        if (isOutdated() || !state.segments.replace(sources, compacted)) {
+        compacted.endsAt(group.get(group.size() - 1).endOffset());
+        List<Segment> sources = isOutdated() ? List.of() : state.segments.replaceLeased(group, compacted);
+        if (sources.isEmpty()) {
             return false;
         }
         segmentsToDelete.add(sources, compacted);

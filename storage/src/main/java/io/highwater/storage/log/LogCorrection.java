@@ -5,7 +5,7 @@ import io.highwater.storage.dir.DurableFiles;
 import io.highwater.storage.epoch.LeaderEpoch;
 import io.highwater.storage.producer.MissedBatches;
 import io.highwater.storage.producer.TransactionWatch;
-import io.highwater.storage.segment.Segment;
+import io.highwater.storage.segment.SegmentCondition;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -51,7 +51,7 @@ public final class LogCorrection implements AutoCloseable {
     /** The transaction index of a segment may mislead readers from an offset on. */
     public void distrustIndex(PartitionLog owned, long baseOffset, long firstOffset, String cause) {
         assert owned.state == state;
-        Segment segment = state.segments.floor(baseOffset);
+        SegmentCondition segment = state.segments.conditionAt(baseOffset);
         Damage harm = segment == null
                 ? null
                 : new Damage(
@@ -60,7 +60,7 @@ public final class LogCorrection implements AutoCloseable {
                                 Math.min(firstOffset, segment.baseOffset()),
                                 segment.endOffset(),
                                 cause)
-                        .within(state.localStartOffset, Long.MAX_VALUE);
+                        .within(state.localStartOffset(), Long.MAX_VALUE);
         if (harm != null) {
             added.addAll(state.damage.widen(harm));
         }
@@ -80,7 +80,7 @@ public final class LogCorrection implements AutoCloseable {
             PartitionLog owned, TransactionWatch since, Map<Long, Long> firstOffsets, long firstMisled) {
         assert owned.state == state;
         if (since.hasAborts()) {
-            for (Segment segment : state.segments.from(since.offset())) {
+            for (SegmentCondition segment : state.segments.conditionsFrom(since.offset())) {
                 distrustIndex(
                         owned,
                         segment.baseOffset(),
@@ -109,7 +109,7 @@ public final class LogCorrection implements AutoCloseable {
         List<LeaderEpoch> all = new ArrayList<>(state.epochs.entries());
         all.addAll(lost);
         all.sort(Comparator.comparingLong(LeaderEpoch::startOffset));
-        state.epochs.replace(all, state.logStartOffset);
+        state.epochs.replace(all, state.logStartOffset());
         return true;
     }
 

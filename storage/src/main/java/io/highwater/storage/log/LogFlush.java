@@ -1,7 +1,6 @@
 package io.highwater.storage.log;
 
 import io.highwater.storage.dir.DurableFiles;
-import io.highwater.storage.segment.Segment;
 import io.highwater.storage.segment.SegmentLease;
 import java.io.IOException;
 import java.io.SyncFailedException;
@@ -35,7 +34,7 @@ final class LogFlush {
 
     LogFlush(LogState state) {
         this.state = state;
-        this.isDirectorySynced = state.recoveryPoint() > state.localStartOffset;
+        this.isDirectorySynced = state.recoveryPoint() > state.localStartOffset();
     }
 
     /** See {@link SharedLog#sync}. */
@@ -48,10 +47,12 @@ final class LogFlush {
                 return true;
             }
             boolean newFiles = false;
-            for (Segment segment : state.segments.from(from)) {
-                if (segment.baseOffset() < offset && !isClosed()) {
-                    newFiles |= segment.baseOffset() >= from;
-                    sync(segment);
+            try (LeasedSegments segments = LeasedSegments.between(state, from, offset)) {
+                for (SegmentLease segment : segments.all()) {
+                    if (!isClosed()) {
+                        newFiles |= segment.baseOffset() >= from;
+                        state.syncs.run(segment::syncBatches);
+                    }
                 }
             }
             if (isClosed()) {
@@ -86,16 +87,16 @@ final class LogFlush {
         }
         boolean newFiles = false;
         long recoveryPoint = offset;
-        for (Segment segment : state.segments.from(from)) {
-            if (segment.baseOffset() >= offset) {
-                break;
+        try (LeasedSegments segments = LeasedSegments.between(state, from, offset)) {
+            for (SegmentLease segment : segments.all()) {
+                if (segment.condition().hasZeros()) {
+                    // Only a recovery handles the zeros, and it begins at the recovery point.
+                    recoveryPoint = Math.min(recoveryPoint, segment.baseOffset());
+                }
+                newFiles |= segment.baseOffset() >= from;
+                state.syncs.run(segment::flush);
+                segment.close();
             }
-            if (segment.hasZeros()) {
-                // Only a recovery handles the zeros, and it begins at the recovery point.
-                recoveryPoint = Math.min(recoveryPoint, segment.baseOffset());
-            }
-            newFiles |= segment.baseOffset() >= from;
-            flush(segment);
         }
         if (isClosed()) {
             return; // segments may have been left out
@@ -103,6 +104,7 @@ final class LogFlush {
         syncNames(newFiles);
         if (flushEpochs()) {
             state.flushed(recoveryPoint, truncations, System.currentTimeMillis());
+            trimIndexes(from, recoveryPoint);
         }
     }
 
@@ -115,22 +117,6 @@ final class LogFlush {
             throw new IOException("the log of " + state.topicPartition + " has failed before it was flushed", broken);
         }
         return isClosed;
-    }
-
-    private void sync(Segment segment) throws IOException {
-        try (SegmentLease lease = segment.lease()) {
-            if (lease != null) { // else it has been deleted meanwhile
-                state.syncs.run(lease::syncBatches);
-            }
-        }
-    }
-
-    private void flush(Segment segment) throws IOException {
-        try (SegmentLease lease = segment.lease()) {
-            if (lease != null) { // else it has been deleted meanwhile
-                state.syncs.run(lease::flush);
-            }
-        }
     }
 
     private void syncNames(boolean newFiles) throws IOException {
@@ -153,21 +139,26 @@ final class LogFlush {
     void writeBack() throws IOException {
         long endOffset = state.logEndOffset;
         long from = Math.max(state.syncedOffset(), Math.min(writtenBackOffset, endOffset));
-        for (Segment segment : state.segments.from(from)) {
-            try (SegmentLease lease = state.closed ? null : segment.lease()) {
-                if (lease != null && lease.isOpen()) {
-                    state.syncs.run(lease::syncBatches);
+        try (LeasedSegments segments = LeasedSegments.between(state, from, Long.MAX_VALUE)) {
+            for (SegmentLease segment : segments.all()) {
+                if (!state.closed && segment.isOpen()) {
+                    state.syncs.run(segment::syncBatches);
                 }
             }
         }
         writtenBackOffset = endOffset;
     }
 
-    /** Trims the indexes of a segment that was rolled. */
-    static void trimIndexes(Segment segment) throws IOException {
-        try (SegmentLease lease = segment.lease()) {
-            if (lease != null) { // else it has been deleted meanwhile
-                lease.trimIndexes();
+    /**
+     * Trims the indexes of the rolled segments in [from, to), as far as they are flushed: that tells a recovery that
+     * they are whole.
+     */
+    void trimIndexes(long from, long to) throws IOException {
+        try (LeasedSegments segments = LeasedSegments.between(state, from, to)) {
+            for (SegmentLease segment : segments.all()) {
+                if (!state.closed && segment.endOffset() <= state.recoveryPoint()) {
+                    segment.trimIndexes();
+                }
             }
         }
     }

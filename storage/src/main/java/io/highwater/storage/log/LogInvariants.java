@@ -27,27 +27,43 @@ final class LogInvariants {
         }
         ofOffsets(state);
         ofEnd(state);
-        assert state.segments.first().baseOffset() <= state.localStartOffset : "no segment has the local start";
+        assert state.segments.first().baseOffset() <= state.localStartOffset() : "no segment has the local start";
         assert ascend(state.segments.all()) : "the segments are out of order";
     }
 
     static void ofOffsets(LogState state) {
-        assert state.logStartOffset <= state.localStartOffset : "the log starts behind its local records";
-        assert state.localStartOffset <= state.logEndOffset : "the log starts behind its end";
-        assert state.recoveryPoint() <= state.logEndOffset : "the recovery point is behind the log end";
+        assert state.logStartOffset() <= state.localStartOffset()
+                : beyond("the log start", state.logStartOffset(), "the local start", state.localStartOffset());
+        assert state.localStartOffset() <= state.logEndOffset
+                : beyondEnd("the local start", state.localStartOffset(), state);
+        assert state.recoveryPoint() <= state.logEndOffset
+                : beyondEnd("the recovery point", state.recoveryPoint(), state);
     }
 
     /** A truncation must take back all that was derived from the records that it removes. */
     private static void ofEnd(LogState state) {
-        assert beginsWithin(state.epochs.latest(), state.logEndOffset) : "a leader epoch begins behind the log end";
+        assert startOf(state.epochs.latest()) <= state.logEndOffset
+                : beyondEnd("the start of a leader epoch", startOf(state.epochs.latest()), state);
         assert state.producers.endOffset() >= state.logEndOffset : "the producers lack batches of the log";
         assert state.producers.firstUnstableOffset() < state.logEndOffset
                         || state.producers.firstUnstableOffset() == ProducerStates.ALL_STABLE
-                : "a transaction begins behind the log end";
+                : beyond(
+                        "the start of a transaction",
+                        state.producers.firstUnstableOffset(),
+                        "the last offset",
+                        state.logEndOffset - 1);
     }
 
-    private static boolean beginsWithin(@Nullable LeaderEpoch epoch, long logEndOffset) {
-        return epoch == null || epoch.startOffset() <= logEndOffset;
+    private static long startOf(@Nullable LeaderEpoch epoch) {
+        return epoch == null ? 0 : epoch.startOffset();
+    }
+
+    private static String beyondEnd(String what, long offset, LogState state) {
+        return beyond(what, offset, "the log end", state.logEndOffset);
+    }
+
+    private static String beyond(String what, long offset, String limit, long limitOffset) {
+        return what + " is beyond " + limit + ": " + offset + " > " + limitOffset;
     }
 
     private static boolean ascend(List<Segment> segments) {

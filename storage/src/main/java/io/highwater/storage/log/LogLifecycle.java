@@ -3,6 +3,7 @@ package io.highwater.storage.log;
 import io.highwater.storage.epoch.LeaderEpochHistory;
 import io.highwater.storage.producer.ProducerStates;
 import io.highwater.storage.segment.Segment;
+import io.highwater.storage.segment.SegmentCondition;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,6 +59,8 @@ final class LogLifecycle {
         try {
             segmentsToDelete.deleteFiles();
             state.segments.active().seal();
+            // First, because the indexes of such a segment may be left untrimmed.
+            boolean hasZeros = state.segments.conditions().stream().anyMatch(SegmentCondition::hasZeros);
             for (Segment segment : state.segments.all()) {
                 segment.trimIndexes();
             }
@@ -68,7 +71,7 @@ final class LogLifecycle {
             flush.upTo(state.logEndOffset);
             state.checks.noteSizes();
             state.epochs.flush();
-            if (state.segments.all().stream().anyMatch(Segment::hasZeros)) {
+            if (hasZeros) {
                 throw new IOException("a reader still uses truncated records of " + state.topicPartition
                         + "; the log is recovered at the next start");
             }

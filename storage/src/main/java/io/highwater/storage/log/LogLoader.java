@@ -17,6 +17,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -302,9 +303,11 @@ final class LogLoader {
         if (cut.firstOffset() < damage.stored().claimedEnd()
                 || verdict.check().endPosition() > verdict.sizeBytes()
                 || !behind.stream().allMatch(Segment::isEmpty)) {
-            try {
+            try (LeasedSegments leased = LeasedSegments.of(from)) {
                 folder = options.aside()
-                        .keep("At a start, " + what, new CutBytes(from, verdict.sizeBytes(), cut.firstOffset()));
+                        .keep(
+                                "At a start, " + what,
+                                new CutBytes(leased.all(), verdict.sizeBytes(), cut.firstOffset()));
             } catch (IOException e) {
                 log.warn("[{}] cannot keep the end of the log aside: {}", options.topicPartition(), e.toString());
             }
@@ -314,10 +317,12 @@ final class LogLoader {
         drop(behind);
     }
 
-    private void rebuild(ProducerStates state, SegmentList from, long logStartOffset, long endOffset)
+    private void rebuild(ProducerStates state, List<Segment> from, long logStartOffset, long endOffset)
             throws IOException {
-        ProducerStateRebuild.rebuild(
-                state, from, damage.known(), logStartOffset, endOffset, mayHaveLostTransactions(), nowMs);
+        try (LeasedSegments leased = LeasedSegments.of(from)) {
+            ProducerStateRebuild.rebuild(
+                    state, leased, damage.known(), logStartOffset, endOffset, mayHaveLostTransactions(), nowMs);
+        }
     }
 
     /** Later snapshots stay: they know what a compaction may have removed from the batches since. */
@@ -334,7 +339,7 @@ final class LogLoader {
             }
             producers.removeStraySnapshots(
                     segments.all().stream().map(Segment::baseOffset).collect(Collectors.toSet()));
-            rebuild(producers, segments, logStartOffset, logEndOffset);
+            rebuild(producers, segments.all(), logStartOffset, logEndOffset);
         });
     }
 
@@ -364,7 +369,7 @@ final class LogLoader {
     }
 
     private void repair(DamagedSegmentException failure) throws IOException {
-        Segment segment = failure.segment();
+        Segment segment = Objects.requireNonNull(segments.floor(failure.baseOffset()));
         if (!repaired.add(segment)) {
             throw failure;
         }
@@ -379,12 +384,10 @@ final class LogLoader {
         }
     }
 
-    private SegmentList segmentsBefore(Segment segment) {
-        SegmentList preceding = new SegmentList();
-        segments.all().stream()
+    private List<Segment> segmentsBefore(Segment segment) {
+        return segments.all().stream()
                 .filter(other -> other.baseOffset() < segment.baseOffset())
-                .forEach(preceding::add);
-        return preceding;
+                .toList();
     }
 
     private void replay(ProducerStates before, Segment segment, RecordBatch batch) throws IOException {

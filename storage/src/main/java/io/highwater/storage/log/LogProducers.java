@@ -9,24 +9,24 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** What the owner of a {@link PartitionLog} may ask and tell the state of its producers. */
-public final class LogProducers {
+public final class LogProducers implements ProducerQueries {
     private final ProducerStates states;
 
     LogProducers(ProducerStates states) {
         this.states = states;
     }
 
-    /** Whether the producer is among the {@link #active} ones. */
+    @Override
     public boolean knows(long producerId) {
         return states.knows(producerId);
     }
 
-    /** The known producers of this partition. */
+    @Override
     public List<ActiveProducer> active() {
         return states.producers();
     }
 
-    /** See {@link ProducerStates#inTransaction}. */
+    @Override
     public @Nullable ActiveProducer inTransaction(long producerId) {
         return states.inTransaction(producerId);
     }
@@ -36,7 +36,7 @@ public final class LogProducers {
         return states.condemn(seen);
     }
 
-    /** See {@link ProducerStates#inTransactions}. */
+    @Override
     public List<ActiveProducer> inTransactions() {
         return states.inTransactions();
     }
@@ -51,7 +51,7 @@ public final class LogProducers {
         states.endVerification(producerId, guard);
     }
 
-    /** See {@link ProducerStates#hasRecordsOf}. */
+    @Override
     public boolean hasRecordsOf(long producerId) {
         return states.hasRecordsOf(producerId);
     }
@@ -61,12 +61,12 @@ public final class LogProducers {
         states.removeThoseWithoutRecords();
     }
 
-    /** See {@link ProducerStates#oldestTransaction}. */
+    @Override
     public @Nullable OpenTransaction oldestTransaction(long nowMs) {
         return states.oldestTransaction(nowMs);
     }
 
-    /** The last batch of each producer, by producer id; a copy. */
+    @Override
     public Map<Long, LastBatch> lastBatches() {
         return states.lastBatches();
     }

@@ -6,7 +6,7 @@ import io.highwater.storage.damage.RepeatedReads;
 import io.highwater.storage.segment.AbortedTxn;
 import io.highwater.storage.segment.BatchIterator;
 import io.highwater.storage.segment.LogSlice;
-import io.highwater.storage.segment.Segment;
+import io.highwater.storage.segment.SegmentCondition;
 import io.highwater.storage.segment.SegmentLease;
 import io.highwater.storage.segment.TimestampedOffset;
 import java.io.EOFException;
@@ -14,56 +14,48 @@ import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.jspecify.annotations.Nullable;
 
-/** Reads and lookups, which need no lock. Hot. */
+/** The reads and lookups of a {@link LogView}. Hot. */
 final class LogReader {
     /** Passing a segment without aborts reads no file. */
     private static final int SEGMENTS_PER_STEP = 16;
 
     private final LogState state;
-    private final SegmentList segments;
     private final CheckedReads checked;
     private final RepeatedReads repeated = new RepeatedReads();
 
     LogReader(LogState state) {
         this.state = state;
         this.checked = new CheckedReads(state);
-        this.segments = state.segments;
     }
 
     /** See {@link SharedLog#read}. */
     @Nullable
-    LogSlice read(long fetchOffset, int maxBytes, long upperBound, boolean minOneBatch, boolean checks)
+    LogSlice read(LogView view, long fetchOffset, int maxBytes, long upperBound, boolean minOneBatch, boolean checks)
             throws IOException {
         checkUsable();
-        int truncations = state.truncations();
-        long end = state.logEndOffset;
-        if (fetchOffset < state.localStartOffset || fetchOffset > end) {
+        if (fetchOffset < view.localStartOffset() || fetchOffset > view.logEndOffset()) {
             return null;
         }
-        long bound = Math.min(upperBound, end);
+        long bound = Math.min(upperBound, view.logEndOffset());
         if (fetchOffset >= bound) {
             return LogSlice.empty(fetchOffset, -1, -1);
         }
         if (!state.damage.isEmpty()) {
             bound = checked.boundBeforeDamage(fetchOffset, bound);
         }
-        SegmentLease segment = leasedAt(fetchOffset);
-        if (segment == null) {
-            return null; // retention has deleted it meanwhile
-        }
-        while (segment != null) {
+        for (SegmentLease segment = view.segmentAt(fetchOffset);
+                segment != null;
+                segment = view.segmentAbove(segment.baseOffset())) {
             try {
                 LogSlice slice = checks || needsWalk(segment) || (!isHot(fetchOffset) && segment.isCut())
-                        ? checked.read(segment, fetchOffset, maxBytes, bound, minOneBatch)
+                        ? checked.read(view, segment, fetchOffset, maxBytes, bound, minOneBatch)
                         : segment.read(fetchOffset, maxBytes, bound, minOneBatch);
                 if (slice != null) {
                     return slice;
@@ -73,24 +65,19 @@ final class LogReader {
                 if (e instanceof InternalError && !segment.hasLostPages()) {
                     throw e; // it may come from any other file that this thread has read
                 }
-                if (truncations != state.truncations()) {
-                    break;
-                }
-                throw checked.failed(segment, fetchOffset, e);
-            } finally {
-                segment.close();
+                throw checked.failed(view, segment, fetchOffset, e);
             }
-            segment = leasedBehind(segment);
         }
         return LogSlice.empty(fetchOffset, -1, -1);
     }
 
-    /** See {@link SharedLog#serve}. */
+    /** See {@link LogView#serve}. */
     @Nullable
-    LogSlice serve(long fetchOffset, int maxBytes, long upperBound, boolean minOneBatch) throws IOException {
+    LogSlice serve(LogView view, long fetchOffset, int maxBytes, long upperBound, boolean minOneBatch)
+            throws IOException {
         DamageWatcher watcher = state.checks.watcher();
         boolean checks = maxBytes > 0 && (watcher.checksEveryRead() || (!isHot(fetchOffset) && watcher.mayCheckRead()));
-        LogSlice slice = read(fetchOffset, maxBytes, upperBound, minOneBatch, checks);
+        LogSlice slice = read(view, fetchOffset, maxBytes, upperBound, minOneBatch, checks);
         if (checks) {
             watcher.onReadChecked(slice == null ? 0 : slice.sizeBytes());
         } else if (slice != null
@@ -114,26 +101,39 @@ final class LogReader {
         return next == null ? Long.MAX_VALUE : Math.max(offset, next.firstOffset());
     }
 
-    /** See {@link SharedLog#abortedTransactions}. */
-    List<AbortedTxn> abortedTransactions(LogSlice slice) throws IOException {
-        List<AbortedTxn> found = new ArrayList<>();
-        if (slice.isEmpty()) {
-            return found;
+    /** See {@link LogView#abortedTransactions(LogSlice)}. */
+    List<AbortedTxn> abortedTransactions(LogView view, LogSlice slice) throws IOException {
+        SegmentLease segment = view.segmentAt(slice.segmentBaseOffset());
+        if (segment == null) {
+            throw new KafkaStorageException("the log of " + state.topicPartition + " is closed");
         }
-        SegmentLease segment = SegmentLease.of(slice);
+        long end;
         try {
-            long behind = state.damage.isEmpty() ? segment.offsetBehind(slice) : endOffsetOf(slice);
-            long upperBound = behind >= 0 ? behind : segment.endOffset();
-            checked.checkIndexed(slice.fetchOffset(), upperBound);
-            while (segment != null && !segment.collectAborted(slice.fetchOffset(), upperBound, found)) {
-                segment.close();
-                segment = leasedBehind(segment);
-            }
+            end = state.damage.isEmpty() ? segment.offsetBehind(slice) : endOffsetOf(slice);
         } catch (NoSuchFileException | EOFException | CorruptRecordException e) {
-            throw checked.failed(Objects.requireNonNull(segment), slice.fetchOffset(), e);
-        } finally {
-            if (segment != null) {
-                segment.close();
+            throw checked.failed(view, segment, slice.fetchOffset(), e);
+        }
+        return collectAborted(view, segment, slice.fetchOffset(), end >= 0 ? end : segment.endOffset());
+    }
+
+    /** See {@link LogView#abortedTransactions(long, long)}. */
+    List<AbortedTxn> abortedBetween(LogView view, long start, long end) throws IOException {
+        checkUsable();
+        checked.checkIndexed(start, view.localStartOffset() + 1); // known damage begins there at the earliest
+        return collectAborted(view, view.segmentAt(start), start, end);
+    }
+
+    private List<AbortedTxn> collectAborted(LogView view, @Nullable SegmentLease first, long start, long end)
+            throws IOException {
+        checked.checkIndexed(start, end);
+        List<AbortedTxn> found = new ArrayList<>();
+        for (SegmentLease segment = first; segment != null; segment = view.segmentAbove(segment.baseOffset())) {
+            try {
+                if (segment.collectAborted(start, end, found)) {
+                    break;
+                }
+            } catch (NoSuchFileException | EOFException | CorruptRecordException e) {
+                throw checked.failed(view, segment, start, e);
             }
         }
         return found;
@@ -143,10 +143,10 @@ final class LogReader {
     long abortSearchSteps(long fetchOffset, long enough) {
         long aborts = 0;
         int passed = 0;
-        for (Segment segment = segments.floor(fetchOffset);
+        for (SegmentCondition segment = state.segments.conditionAt(fetchOffset);
                 segment != null && aborts + passed / SEGMENTS_PER_STEP < enough;
-                segment = segments.higher(segment.baseOffset())) {
-            aborts += segment.condition().abortsFrom(fetchOffset);
+                segment = state.segments.conditionAbove(segment.baseOffset())) {
+            aborts += segment.abortsFrom(fetchOffset);
             passed++;
         }
         return aborts + passed / SEGMENTS_PER_STEP;
@@ -161,66 +161,45 @@ final class LogReader {
         return end;
     }
 
-    /** See {@link LogTiering#abortedTransactions}. */
-    List<AbortedTxn> abortedTransactions(long start, long end) throws IOException {
-        checkUsable();
-        checked.checkIndexed(
-                start, Math.max(end, state.localStartOffset + 1)); // known damage begins there at the earliest
-        List<AbortedTxn> found = new ArrayList<>();
-        SegmentLease segment = leased(start);
-        while (segment != null) {
-            try {
-                if (segment.collectAborted(start, end, found)) {
-                    break;
-                }
-            } catch (NoSuchFileException | EOFException | CorruptRecordException e) {
-                throw checked.failed(segment, start, e);
-            } finally {
-                segment.close();
-            }
-            segment = leasedBehind(segment);
-        }
-        return found;
-    }
-
     TimestampedOffset withEpoch(long start) {
         return new TimestampedOffset(-1, start, state.epochs.epochAt(start));
     }
 
-    /** See {@link SharedLog#offsetOfMaxTimestamp}. */
+    /** See {@link LogView#offsetOfMaxTimestamp}. */
     @Nullable
-    TimestampedOffset ofMaxTimestamp() throws IOException {
+    TimestampedOffset ofMaxTimestamp(LogView view) throws IOException {
         checkUsable();
-        long start = state.localStartOffset;
+        long start = view.localStartOffset();
         Damage damage = state.damage.from(start);
         if (damage != null) {
             throw checked.refusal(damage);
         }
         TimestampedOffset largest = null;
-        SegmentLease segment = leased(start);
-        while (segment != null) {
+        for (SegmentLease segment = view.segmentAt(start);
+                segment != null;
+                segment = view.segmentAbove(segment.baseOffset())) {
             try {
                 if (largest == null || segment.maxTimestampMs() > largest.timestampMs()) {
                     TimestampedOffset found = segment.findLargestTimestamp(maxRecordBytes());
-                    largest = found == null ? largest : found;
+                    if (found != null && (largest == null || found.timestampMs() > largest.timestampMs())) {
+                        largest = found;
+                    }
                 }
             } catch (CorruptRecordException e) {
-                throw checked.failed(segment, start, e);
-            } finally {
-                segment.close();
+                throw checked.failed(view, segment, start, e);
             }
-            segment = leasedBehind(segment);
         }
         return largest;
     }
 
-    /** See {@link SharedLog#offsetForTimestamp}. */
+    /** See {@link LogView#offsetForTimestamp}. */
     @Nullable
-    TimestampedOffset ofTimestamp(long timestampMs) throws IOException {
+    TimestampedOffset ofTimestamp(LogView view, long timestampMs) throws IOException {
         checkUsable();
-        long start = state.localStartOffset;
-        SegmentLease segment = leased(start);
-        while (segment != null) {
+        long start = view.localStartOffset();
+        for (SegmentLease segment = view.segmentAt(start);
+                segment != null;
+                segment = view.segmentAbove(segment.baseOffset())) {
             try {
                 TimestampedOffset found = find(segment, timestampMs, start);
                 if (found != null) {
@@ -228,11 +207,8 @@ final class LogReader {
                     return found;
                 }
             } catch (CorruptRecordException e) {
-                throw checked.failed(segment, start, e);
-            } finally {
-                segment.close();
+                throw checked.failed(view, segment, start, e);
             }
-            segment = leasedBehind(segment);
         }
         checked.checkSearch(null);
         return null;
@@ -246,52 +222,10 @@ final class LogReader {
         return segment.maxTimestampMs() >= timestampMs ? segment.find(timestampMs, start, maxRecordBytes()) : null;
     }
 
-    /** See {@link SharedLog#leaseSealedAbove}. */
-    @Nullable
-    SegmentLease leaseSealedAbove(long baseOffset) {
-        return leased(() -> {
-            Segment next = segments.higher(baseOffset);
-            return next == segments.active() ? null : next;
-        });
-    }
-
     /** See {@link SharedLog#isHot}. */
     boolean isHot(long fetchOffset) {
-        Segment active = segments.active();
+        SegmentCondition active = state.segments.activeCondition();
         return active.isHotFrom(fetchOffset) && !state.hasWrongIndex(active.baseOffset());
-    }
-
-    /** The segment that contains {@code offset}, leased; null if the log begins behind it. */
-    private @Nullable SegmentLease leasedAt(long offset) {
-        while (true) {
-            Segment segment = segments.floor(offset);
-            SegmentLease lease = segment == null ? null : segment.lease();
-            if (segment == null || lease != null) {
-                return lease;
-            }
-            checkUsable(); // the segment was deleted meanwhile: look again
-        }
-    }
-
-    /** The segment that contains {@code offset}, or the first one; leased. */
-    private @Nullable SegmentLease leased(long offset) {
-        SegmentLease containing = leasedAt(offset);
-        return containing == null ? leased(() -> segments.higher(offset)) : containing;
-    }
-
-    private @Nullable SegmentLease leasedBehind(SegmentLease segment) {
-        return leased(() -> segments.behind(segment));
-    }
-
-    private @Nullable SegmentLease leased(Supplier<@Nullable Segment> wanted) {
-        while (true) {
-            Segment segment = wanted.get();
-            SegmentLease lease = segment == null ? null : segment.lease();
-            if (segment == null || lease != null) {
-                return lease;
-            }
-            checkUsable();
-        }
     }
 
     private int maxRecordBytes() {

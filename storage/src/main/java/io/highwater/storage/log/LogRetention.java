@@ -9,7 +9,7 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Deletes the segments that {@link RetentionPolicy} finds. Under the partition's lock, unless said otherwise. */
+/** Deletes the segments that {@link RetentionPolicy} finds. For the log's owner. */
 final class LogRetention {
     private static final Logger log = LoggerFactory.getLogger(LogRetention.class);
     private static final String TOO_OLD = "older than retention.ms";
@@ -28,37 +28,9 @@ final class LogRetention {
         this.futureTimestamps = new FutureTimestamps(state);
     }
 
-    /** See {@link SharedLog#prepareRetention}. Without the lock. */
-    void prepare(long nowMs) throws IOException {
-        confirmTimestamps(state.logStartOffset, nowMs);
-    }
-
-    /** Of the segments that seem old, as far as their age may matter: below an offset, and up to the first that stays. */
-    private void confirmTimestamps(long deletedBelow, long nowMs) throws IOException {
-        LogSettings.Retention limits = state.settings.localRetention();
-        if (!limits.delete() || limits.ms() < 0) {
-            return;
-        }
-        long surplusBytes = limits.bytes() < 0 ? -1 : state.segments.sizeBytes() - limits.bytes();
-        for (Segment segment : state.segments.all()) {
-            surplusBytes -= segment.sizeBytes();
-            try (SegmentLease lease = segment.lease()) {
-                if (lease == null || lease.isEmpty()) {
-                    continue;
-                }
-                if (nowMs - lease.lastUsedMs() > limits.ms()) {
-                    TimestampConfirmation.confirm(state, lease);
-                }
-                if (nowMs - lease.lastUsedMs() <= limits.ms() && surplusBytes < 0 && lease.endOffset() > deletedBelow) {
-                    return;
-                }
-            }
-        }
-    }
-
     /** See {@link PartitionLog#keepAsideBelow}. Without the lock, while nothing is appended. */
     void keepAsideBelow(long offset, long nowMs) throws IOException {
-        confirmTimestamps(offset, nowMs);
+        TimestampConfirmation.forRetention(state, offset, nowMs);
         List<Segment> below = state.segments.all().stream()
                 .filter(segment -> segment.baseOffset() < offset)
                 .toList();
@@ -92,13 +64,13 @@ final class LogRetention {
             deleteFilesSoon(); // the last attempt may have failed, or left some to their readers
         }
         LogSettings.Retention limits = state.settings.retention();
-        List<Segment> beforeStart = policy(highWatermark).beforeStart(state.logStartOffset);
-        segmentsToDelete.keepAsideFirst(worthKeeping(beforeStart, state.logStartOffset, nowMs));
+        List<Segment> beforeStart = policy(highWatermark).beforeStart(state.logStartOffset());
+        segmentsToDelete.keepAsideFirst(worthKeeping(beforeStart, state.logStartOffset(), nowMs));
         int dropped = drop(beforeStart, "before the log start", nowMs);
         if (limits.delete()) {
             // Also if they have no copy: a store that is down must not fill the disk beyond the total limits.
             dropped += drop(policy(highWatermark).aboveSize(limits.bytes()), "above retention.bytes", nowMs);
-            if (state.logStartOffset == state.localStartOffset) { // else earlier records may have later timestamps
+            if (state.logStartOffset() == state.localStartOffset()) { // else earlier records may have later timestamps
                 dropped += drop(policy(highWatermark).olderThan(limits.ms(), nowMs), TOO_OLD, nowMs);
             }
         }

@@ -4,7 +4,6 @@ import io.highwater.storage.damage.SegmentReader;
 import io.highwater.storage.epoch.LeaderEpoch;
 import io.highwater.storage.epoch.LeaderEpochHistory;
 import io.highwater.storage.log.SnapshotReader.Leased;
-import io.highwater.storage.segment.Segment;
 import io.highwater.storage.segment.SegmentLease;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -39,23 +38,17 @@ public final class LogSnapshot implements AutoCloseable {
     /** What only the snapshot keeps on the disk, with open files, because the log has given it up. */
     public record Kept(int segments, long bytes) {}
 
-    LogSnapshot(LogState state, long endOffset) {
+    LogSnapshot(LogState state, LogView view, long endOffset) {
         this.state = state;
-        state.hasSnapshot = true;
         this.endOffset = endOffset;
-        this.startOffset = Math.min(state.logStartOffset, endOffset);
-        this.localStartOffset = Math.min(state.localStartOffset, endOffset);
+        this.startOffset = Math.min(view.logStartOffset(), endOffset);
+        this.localStartOffset = Math.min(view.localStartOffset(), endOffset);
         this.firstDirtyOffset = state.firstDirtyOffset;
         this.truncations = state.truncations();
         this.epochs = state.epochs.entries();
         this.reader = new SnapshotReader(state, epochs);
-        for (Segment segment : state.segments.from(localStartOffset)) {
-            SegmentLease lease = segment.baseOffset() < endOffset ? segment.lease() : null;
-            if (lease != null) {
-                segments.put(
-                        segment.baseOffset(),
-                        new Leased(lease, segment.sizeBytes(), segment.endOffset(), lease.isOpen()));
-            }
+        for (SegmentLease lease : view.keepSegments(localStartOffset, endOffset).all()) {
+            segments.put(lease.baseOffset(), new Leased(lease, lease.sizeBytes(), lease.endOffset(), lease.isOpen()));
         }
     }
 
@@ -88,8 +81,7 @@ public final class LogSnapshot implements AutoCloseable {
     public Kept kept() {
         List<Leased> kept = new ArrayList<>();
         segments.forEach((base, leased) -> {
-            Segment present = state.segments.floor(base);
-            if (state.closed || present == null || !leased.lease().isOf(present)) {
+            if (state.closed || !leased.lease().condition().isSame(state.segments.conditionAt(base))) {
                 kept.add(leased);
             }
         });
@@ -118,6 +110,7 @@ public final class LogSnapshot implements AutoCloseable {
                     return batches;
                 }
             }
+            requireSameRecords();
             reader.requireNoGap(from, to);
             return ByteBuffer.allocate(0);
         } catch (CorruptRecordException | InvalidRecordException e) {

@@ -6,6 +6,7 @@ import io.highwater.storage.epoch.LeaderEpochHistory;
 import io.highwater.storage.producer.ProducerStates;
 import java.io.IOException;
 import java.io.SyncFailedException;
+import java.lang.invoke.VarHandle;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,6 +29,7 @@ final class LogState {
     final LogChecks checks = new LogChecks(this);
     final RecentBatchSearch recentBatches;
     final LogSyncs syncs;
+    final LogReader reader = new LogReader(this);
 
     /** See {@link LogOpenOptions#leaderEpoch}. */
     final int leaderEpochAtStart;
@@ -37,11 +39,7 @@ final class LogState {
 
     volatile LogSettings settings;
 
-    /** First offset of the log (inclusive). */
-    volatile long logStartOffset;
-
-    /** First offset that is read from this disk. Above the log start only with tiered storage. */
-    volatile long localStartOffset;
+    volatile Start start;
 
     /** The records below it were deleted on purpose, or before the log was opened. They are not kept aside. */
     volatile long ownStartOffset;
@@ -84,10 +82,18 @@ final class LogState {
     private volatile long lastFlushMs;
 
     /**
-     * Number of truncations. A flush that began before a truncation proves nothing for records that were written after
-     * it. Written last by a truncation and read first by a flush, so that a flush cannot miss a truncation.
+     * Grows with each step of a truncation that outdates what others have seen, and at its end. So reads, checks and
+     * flushes, which take it first, notice a truncation whether they began before or during it.
      */
     private volatile int truncations;
+
+    /**
+     * Where the log begins. One object, because the offsets between the two count as remote.
+     *
+     * @param log first offset of the log (inclusive)
+     * @param local first offset that is read from this disk; above the log start only with tiered storage
+     */
+    record Start(long log, long local) {}
 
     LogState(
             LogOpenOptions options,
@@ -106,14 +112,21 @@ final class LogState {
         this.leaderEpochAtStart = options.leaderEpoch();
         this.endsEarly = loaded.endsEarly();
         this.segments = loaded.segments();
-        this.logStartOffset = loaded.logStartOffset();
-        this.ownStartOffset = logStartOffset;
-        this.localStartOffset = Math.max(logStartOffset, segments.first().baseOffset());
+        this.ownStartOffset = loaded.logStartOffset();
+        this.start = new Start(ownStartOffset, Math.max(ownStartOffset, segments.firstBaseOffset()));
         this.logEndOffset = loaded.logEndOffset();
         this.recoveryPoint = loaded.recoveryPoint();
         this.syncedOffset = recoveryPoint;
         this.firstDirtyOffset = options.firstDirtyOffset() <= loaded.logEndOffset() ? options.firstDirtyOffset() : 0;
         this.recentBatches = new RecentBatchSearch(this);
+    }
+
+    long logStartOffset() {
+        return start.log;
+    }
+
+    long localStartOffset() {
+        return start.local;
     }
 
     long recoveryPoint() {
@@ -163,12 +176,16 @@ final class LogState {
         logEndOffset = offset;
         recoveryPoint = Math.min(recoveryPoint, offset);
         syncedOffset = Math.min(syncedOffset, offset);
-        logStartOffset = Math.min(logStartOffset, offset);
+        start = new Start(Math.min(logStartOffset(), offset), Math.min(localStartOffset(), offset));
         ownStartOffset = Math.min(ownStartOffset, offset);
-        localStartOffset = Math.min(localStartOffset, offset);
         copiedEndOffset = Math.min(copiedEndOffset, offset);
-        int version = truncations + 1;
-        truncations = version;
+        outdateReads();
+    }
+
+    /** A truncation has made a step; see {@link #truncations}. */
+    synchronized void outdateReads() {
+        truncations++;
+        VarHandle.storeStoreFence(); // the next step may be plain stores into a mapped file
     }
 
     /** A recovery must read the log from {@code offset} on, although it is flushed. */
@@ -178,15 +195,13 @@ final class LogState {
 
     /** The log has no local records, and goes on at {@code offset}. */
     synchronized void startedAt(long logStart, long offset) {
-        logStartOffset = logStart;
+        start = new Start(logStart, offset);
         ownStartOffset = 0;
-        localStartOffset = offset;
         copiedEndOffset = LogTiering.UNKNOWN;
         logEndOffset = offset;
         recoveryPoint = offset;
         syncedOffset = offset;
-        int version = truncations + 1;
-        truncations = version;
+        outdateReads();
     }
 
     /** The disk failed in the middle of a change; from now on the log refuses everything. */

@@ -1,9 +1,7 @@
 package io.highwater.storage.log;
 
-import io.highwater.storage.segment.AbortedTxn;
-import io.highwater.storage.segment.Segment;
+import io.highwater.storage.segment.SegmentCondition;
 import io.highwater.storage.segment.SegmentLease;
-import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -16,11 +14,9 @@ public final class LogTiering {
     public static final long UNKNOWN = -1;
 
     private final LogState state;
-    private final LogReader reads;
 
-    LogTiering(LogState state, LogReader reads) {
+    LogTiering(LogState state) {
         this.state = state;
-        this.reads = reads;
     }
 
     /** The store has all local records below this offset; or {@link #UNKNOWN}. */
@@ -33,32 +29,34 @@ public final class LogTiering {
         state.keptFromOffset = offset;
     }
 
-    /** The segment that contains an offset, to be closed; null if that is the active one, or none. */
+    /** The segment that contains an offset, to be closed; null if there is none, or its files may still change. */
     public @Nullable SegmentExport export(long offset) {
-        Segment segment = state.segments.floor(offset);
-        Segment next = state.segments.higher(offset);
-        SegmentLease lease = segment == null || next == null ? null : segment.lease();
-        return lease == null || next == null ? null : new SegmentExport(state, lease, next.baseOffset());
+        return LogView.inOneState(state, view -> {
+            SegmentCondition next = state.segments.conditionAbove(offset);
+            SegmentLease segment = view.segmentAt(offset);
+            if (next == null
+                    || segment == null
+                    || segment.baseOffset() > offset
+                    || segment.condition().hasZeros()) {
+                return null;
+            }
+            view.keepSegment();
+            return new SegmentExport(state, segment, next.baseOffset());
+        });
     }
 
     /** The sizes in bytes of the segments from the one with this offset on. The last is that of the active one. */
     public List<Integer> sizesFrom(long offset) {
-        return state.segments.from(offset).stream().map(Segment::sizeBytes).toList();
+        return state.segments.conditionsFrom(offset).stream()
+                .map(SegmentCondition::sizeBytes)
+                .toList();
     }
 
     /** Bytes of the segments that begin at or behind an offset. */
     public long bytesBehind(long offset) {
-        return state.segments.from(offset).stream()
+        return state.segments.conditionsFrom(offset).stream()
                 .filter(segment -> segment.baseOffset() >= offset)
-                .mapToLong(Segment::sizeBytes)
+                .mapToLong(SegmentCondition::sizeBytes)
                 .sum();
-    }
-
-    /**
-     * The aborted transactions with records in [start, end), whose markers are in local segments. May wait for the disk.
-     * The list is incomplete if the local start has moved during the call.
-     */
-    public List<AbortedTxn> abortedTransactions(long start, long end) throws IOException {
-        return reads.abortedTransactions(start, end);
     }
 }

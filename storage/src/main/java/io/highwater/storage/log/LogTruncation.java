@@ -3,12 +3,15 @@ package io.highwater.storage.log;
 import io.highwater.storage.damage.Damage;
 import io.highwater.storage.damage.TruncationPoint;
 import io.highwater.storage.dir.DurableFiles;
+import io.highwater.storage.segment.AbortedTxn;
 import io.highwater.storage.segment.Segment;
 import io.highwater.storage.segment.SegmentLease;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import org.apache.kafka.common.errors.CorruptRecordException;
+import org.apache.kafka.common.errors.KafkaStorageException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,14 +52,18 @@ final class LogTruncation {
         try {
             // The log must end between batches: the leader sends whole ones, and one that begins below the log end is
             // refused.
-            TruncationPoint point = pointIn(last, wanted);
-            point.passed().forEach(damage -> state.checks.onFound(last, damage));
+            TruncationPoint point;
+            try (SegmentLease lease = Objects.requireNonNull(last.lease())) {
+                point = pointIn(lease, wanted);
+            }
+            point.passed().forEach(damage -> state.checks.onFound(last.condition(), damage));
             long offset = point.offset();
             state.checks.beforeTruncation();
             log.info("[{}] truncating from offset {} to {}", state.topicPartition, state.logEndOffset, offset);
             if (last != state.segments.active()) {
                 state.damage.forgetSizes(last.baseOffset(), Long.MAX_VALUE);
             }
+            state.producers.holdFirstUnstableOffset(firstReopenedBy(offset));
             state.truncated(offset); // readers stop here from now on
             segmentsToDelete.deleteFiles();
             List<Segment> above = state.segments.all().stream()
@@ -67,28 +74,26 @@ final class LogTruncation {
                 segmentsToDelete.deleteFiles(above.get(i), true);
             }
             Segment active = state.segments.active();
-            active.truncateAt(point.position(), offset, nowMs);
+            active.truncateAt(point.position(), offset, nowMs, state::outdateReads);
+            if (active.isEmpty() && active.isTruncatedPartInUse()) { // a roll would need the same base offset
+                active = replaceActive(active.baseOffset(), nowMs);
+                active.endsAt(offset);
+            }
             if (point.isInGap()) {
                 state.damage.allowGapsBelow(
                         offset); // the compaction that explains it may be forgotten by the next start
             }
-            if (active.hasZeros()) {
+            if (active.condition().hasZeros()) {
                 state.recoverFrom(active.baseOffset());
             }
             state.firstDirtyOffset = Math.min(state.firstDirtyOffset, active.baseOffset());
             state.epochs.truncateFromEnd(offset);
             flush.flushEpochs();
-            boolean compacted = (state.settings.compaction().compact() || state.firstDirtyOffset > 0)
-                    && !state.settings.tiering().enabled(); // there, an open transaction may have only remote batches
-            List<Damage> known = state.damage.list();
-            ProducerStateRebuild.rebuild(
-                    state.producers, state.segments, state.damage, state.logStartOffset, offset, compacted, nowMs);
-            state.checks.onProducersRebuilt(known);
-            state.recentBatches.onProducersLoaded();
-            state.checks.onTruncated();
+            rebuildProducers(offset, nowMs);
+            end();
             checkpoint();
         } catch (DamagedSegmentException e) {
-            state.recoverFrom(e.segment().baseOffset());
+            state.recoverFrom(e.baseOffset());
             state.fail(e);
             throw new CorruptRecordException(e.getMessage(), e); // the log has failed, not its disk
         } catch (IOException e) {
@@ -98,30 +103,45 @@ final class LogTruncation {
         return true;
     }
 
-    /** See {@link SharedLog#copyFrom}. */
-    boolean copyFrom(long offset, Path folder, long maxBytes) throws IOException {
-        try (LeasedSegments leased = LeasedSegments.from(state, offset)) {
-            return bytesFrom(leased.segments(), offset).writeTo(folder, maxBytes);
+    /**
+     * Where the first aborted transaction begins that loses its marker, but not all of its records. Without their index
+     * entry these would pass for committed.
+     */
+    private long firstReopenedBy(long offset) throws IOException {
+        try {
+            return LogView.inOneState(state, view -> view.abortedTransactions(offset, offset)).stream()
+                    .mapToLong(AbortedTxn::firstOffset)
+                    .min()
+                    .orElse(offset);
+        } catch (KafkaStorageException unknown) {
+            return 0;
         }
     }
 
-    private CutBytes bytesFrom(List<Segment> segments, long offset) throws IOException {
-        Segment first = segments.get(0);
-        if (offset <= first.baseOffset()) {
-            return new CutBytes(segments, 0, first.baseOffset());
+    private void rebuildProducers(long endOffset, long nowMs) throws IOException {
+        boolean compacted = (state.settings.compaction().compact() || state.firstDirtyOffset > 0)
+                && !state.settings.tiering().enabled(); // there, an open transaction may have only remote batches
+        List<Damage> known = state.damage.list();
+        try (LeasedSegments segments = LeasedSegments.of(state.segments.all())) {
+            ProducerStateRebuild.rebuild(
+                    state.producers, segments, state.damage, state.logStartOffset(), endOffset, compacted, nowMs);
         }
-        TruncationPoint point = pointIn(first, offset);
-        return new CutBytes(segments, point.position(), point.offset());
+        state.producers.releaseFirstUnstableOffset();
+        state.checks.onProducersRebuilt(known);
+        state.recentBatches.onProducersLoaded();
+    }
+
+    private void end() {
+        state.outdateReads();
+        state.checks.onTruncated();
     }
 
     /** Checks every batch before the point: a wrong header that nobody has noticed must not move it. */
-    private TruncationPoint pointIn(Segment segment, long wanted) throws IOException {
+    TruncationPoint pointIn(SegmentLease segment, long wanted) throws IOException {
         TruncationPoint point = new TruncationPoint(
                 segment.baseOffset(), wanted, state.checks.gapsBelow() >= wanted && !state.damage.covers(wanted - 1));
-        try (SegmentLease lease = segment.lease()) {
-            if (lease != null && wanted > segment.baseOffset()) {
-                state.checks.walk(lease).run(point);
-            }
+        if (wanted > segment.baseOffset()) {
+            state.checks.walk(segment).run(point);
         }
         return point;
     }
@@ -159,7 +179,7 @@ final class LogTruncation {
             state.epochs.clear();
             flush.flushEpochsSoon();
             state.producers.truncateFullyAndStartAt(offset);
-            state.checks.onTruncated();
+            end();
         } catch (IOException e) {
             state.fail(e);
             throw e;
@@ -184,7 +204,7 @@ final class LogTruncation {
             DurableFiles.syncDirectory(state.files.directory());
             state.producers.reload(end.logStartOffset(), end.offset(), nowMs);
             state.recentBatches.onProducersLoaded();
-            state.checks.onTruncated();
+            end();
         } catch (IOException e) {
             state.fail(e);
             throw e;
@@ -198,12 +218,19 @@ final class LogTruncation {
         List<Segment> sealed = state.segments.all().subList(0, state.segments.size() - 1);
         state.segments.removeAll(sealed);
         state.files.delete(sealed, List.of(), state.settings);
+        replaceActive(offset, nowMs);
+        state.firstDirtyOffset = Math.min(state.firstDirtyOffset, offset);
+    }
+
+    /** Puts an empty segment with new files into the place of the active one. */
+    private Segment replaceActive(long baseOffset, long nowMs) throws IOException {
         Segment old = state.segments.active();
         List<Path> renamed = old.renameToDeleted(true);
-        state.segments.replaceAll(state.files.create(offset, state.settings, nowMs));
-        state.firstDirtyOffset = Math.min(state.firstDirtyOffset, offset);
+        Segment empty = state.files.create(baseOffset, state.settings, nowMs);
+        state.segments.replace(List.of(old), empty);
         state.files.delete(List.of(), renamed, state.settings);
         old.close();
+        return empty;
     }
 
     /** See {@link PartitionLog#raiseLogStartOffset}. */
@@ -212,12 +239,11 @@ final class LogTruncation {
             throw new IllegalStateException("log start " + offset + " of " + state.topicPartition
                     + " would be past the log end " + state.logEndOffset);
         }
-        if (offset <= state.logStartOffset) {
+        if (offset <= state.logStartOffset()) {
             return false;
         }
-        raiseLocalStart(offset);
         boolean hasChanged = state.epochs.truncateFromStart(offset); // first: see PartitionLog.logStartToStore
-        state.logStartOffset = offset;
+        raiseStarts(offset, offset);
         if (hasChanged) {
             flush.flushEpochsSoon();
         }
@@ -232,14 +258,19 @@ final class LogTruncation {
 
     /** The records below an offset are no longer read from this disk. */
     void raiseLocalStart(long offset) {
-        if (offset > state.localStartOffset) {
-            state.localStartOffset = offset;
+        raiseStarts(state.logStartOffset(), offset);
+    }
+
+    private void raiseStarts(long logStart, long localStart) {
+        long before = state.localStartOffset();
+        state.start = new LogState.Start(logStart, Math.max(before, localStart));
+        if (localStart > before) {
             state.checks.onLogStartRaised();
         }
     }
 
     /** See {@link PartitionLog#forgetRemotePartIfOff}. */
     boolean forgetRemotePart() {
-        return !state.settings.tiering().enabled() && raiseStart(state.localStartOffset);
+        return !state.settings.tiering().enabled() && raiseStart(state.localStartOffset());
     }
 }

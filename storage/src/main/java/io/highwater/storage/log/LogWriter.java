@@ -78,7 +78,7 @@ final class LogWriter {
             Segment segment = segmentFor(PlannedWrite.of(batch, first, nowMs));
             assignEpoch(leaderEpoch, first);
             segment.append(batch.buffer());
-            written(header, segment);
+            written(header, segment, nowMs);
         } catch (IOException e) {
             return diskFailed(e);
         }
@@ -127,7 +127,7 @@ final class LogWriter {
                 state.checks.noteTxnIndexes(); // first: a recovery does not read what is flushed
             }
             flush.upTo(baseOffset);
-            LogFlush.trimIndexes(old); // last: it tells a recovery that the segment is whole
+            flush.trimIndexes(old.baseOffset(), baseOffset); // also if it was flushed before the roll
             state.checks.noteSizes();
         });
         return newSegment;
@@ -157,8 +157,11 @@ final class LogWriter {
      * Updates the producer's state after a batch was written. If the batch aborted a transaction, adds that to the
      * segment's index.
      */
-    void written(RecordBatch batch, Segment segment) {
+    void written(RecordBatch batch, Segment segment, long nowMs) {
         CompletedTransaction completed = state.producers.replay(batch);
+        if (batch.isTransactional()) {
+            state.producers.onActive(batch.producerId(), nowMs);
+        }
         if (completed != null && completed.aborted()) {
             try {
                 segment.addAborted(new AbortedTxn(

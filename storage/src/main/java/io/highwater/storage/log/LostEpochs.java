@@ -2,7 +2,7 @@ package io.highwater.storage.log;
 
 import io.highwater.storage.damage.Damage;
 import io.highwater.storage.epoch.LeaderEpochHistory;
-import io.highwater.storage.segment.Segment;
+import io.highwater.storage.segment.SegmentCondition;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +36,7 @@ final class LostEpochs {
     }
 
     private static boolean endsSegment(LogState state, Damage damage) {
-        Segment behind = state.segments.floor(damage.endOffset());
+        SegmentCondition behind = state.segments.conditionAt(damage.endOffset());
         return behind != null && behind.baseOffset() == damage.endOffset();
     }
 

@@ -80,8 +80,8 @@ public final class PartitionLog extends SharedLog implements AutoCloseable {
      *
      * @param nowMs monotonic clock
      */
-    public @Nullable AppendResult doubt(FetchedRecords fetched, long leaderHighWatermark, long nowMs) {
-        return state.checks.doubt(fetched, leaderHighWatermark, nowMs);
+    public @Nullable AppendResult checkOffsetGaps(FetchedRecords fetched, long leaderHighWatermark, long nowMs) {
+        return state.checks.checkOffsetGaps(fetched, leaderHighWatermark, nowMs);
     }
 
     /** Corrects the history of leader epochs as checks have found necessary; returns what has changed, or null. */
@@ -164,7 +164,7 @@ public final class PartitionLog extends SharedLog implements AutoCloseable {
     public void restoreEpochs(List<LeaderEpoch> incomplete, List<LeaderEpoch> whole) {
         if (incomplete.equals(state.epochs.entries())) {
             state.epochs.replace(whole);
-            state.epochs.truncateFromStart(state.logStartOffset);
+            state.epochs.truncateFromStart(state.logStartOffset());
             flush.flushEpochsSoon();
         }
     }
@@ -214,11 +214,6 @@ public final class PartitionLog extends SharedLog implements AutoCloseable {
         int deleted = retention.retain(nowMs, highWatermark);
         LogInvariants.afterChange(state);
         return deleted;
-    }
-
-    /** Keeps the records below {@code endOffset} readable as they are now. To be closed. */
-    public LogSnapshot snapshot(long endOffset) {
-        return new LogSnapshot(state, endOffset);
     }
 
     /**

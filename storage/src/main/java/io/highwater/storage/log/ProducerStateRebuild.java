@@ -4,7 +4,7 @@ import io.highwater.storage.codec.FirstOffset;
 import io.highwater.storage.damage.Damage;
 import io.highwater.storage.damage.KnownDamage;
 import io.highwater.storage.producer.ProducerStates;
-import io.highwater.storage.segment.Segment;
+import io.highwater.storage.segment.SegmentLease;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -23,7 +23,7 @@ final class ProducerStateRebuild {
     /** Loads the newest snapshot, replays the batches up to {@code logEnd}, and takes snapshots for the next start. A marker may be among damaged batches, so the indexes count as damaged for the transactions that are open there. */
     static void rebuild(
             ProducerStates producers,
-            SegmentList segments,
+            LeasedSegments segments,
             KnownDamage damage,
             long logStart,
             long logEnd,
@@ -38,10 +38,10 @@ final class ProducerStateRebuild {
                             && !known.isEmpty()
                             && known.endOffset() > producers.endOffset())
                     .collect(Collectors.toCollection(ArrayDeque::new));
-            List<Segment> lastTwo = lastTwo(segments);
+            List<SegmentLease> lastTwo = lastTwo(segments);
             // Without snapshots, each check of a transaction index would read the log from its start.
             boolean hasNoSnapshot = producers.newestSnapshotOffset() == null;
-            for (Segment segment : segments.from(producers.endOffset())) {
+            for (SegmentLease segment : segments.from(producers.endOffset())) {
                 if (segment.baseOffset() >= logEnd) {
                     break;
                 }
@@ -54,6 +54,7 @@ final class ProducerStateRebuild {
                     batch.ensureValid();
                     passOver(ahead, FirstOffset.of(batch), producers, damage);
                     producers.replay(batch);
+                    producers.onActive(batch.producerId(), nowMs);
                 });
             }
             passOver(ahead, logEnd, producers, damage);
@@ -74,21 +75,21 @@ final class ProducerStateRebuild {
      * @param compacted whether the log is known to be compacted; if not, it is not searched for a transaction whose start
      *     retention has deleted, which may mean all of it
      */
-    private static void forgetCompactedTransactions(ProducerStates producers, SegmentList segments, boolean compacted)
-            throws IOException {
+    private static void forgetCompactedTransactions(
+            ProducerStates producers, LeasedSegments segments, boolean compacted) throws IOException {
         for (Map.Entry<Long, Long> open : producers.openTransactions().entrySet()) {
             long firstOffset = open.getKey();
             long producerId = open.getValue();
-            if ((compacted || segments.floor(firstOffset) != null)
+            if ((compacted || segments.reachesBackTo(firstOffset))
                     && !hasBatch(segments, producerId, firstOffset, producers.endOffset())) {
                 producers.forgetTransaction(producerId);
             }
         }
     }
 
-    private static boolean hasBatch(SegmentList segments, long producerId, long start, long end) throws IOException {
+    private static boolean hasBatch(LeasedSegments segments, long producerId, long start, long end) throws IOException {
         try {
-            for (Segment segment : segments.from(start)) {
+            for (SegmentLease segment : segments.from(start)) {
                 if (segment.baseOffset() < end
                         && SegmentBatches.anyMatch(segment, start, end, batch -> batch.producerId() == producerId)) {
                     return true;
@@ -115,8 +116,8 @@ final class ProducerStateRebuild {
         }
     }
 
-    private static List<Segment> lastTwo(SegmentList segments) {
-        List<Segment> all = segments.all();
+    private static List<SegmentLease> lastTwo(LeasedSegments segments) {
+        List<SegmentLease> all = segments.all();
         return all.subList(Math.max(0, all.size() - 2), all.size());
     }
 }

@@ -1,7 +1,6 @@
 package io.highwater.storage.log;
 
 import io.highwater.storage.producer.RecentBatches;
-import io.highwater.storage.segment.Segment;
 import io.highwater.storage.segment.SegmentLease;
 import java.io.IOException;
 import java.util.List;
@@ -50,8 +49,8 @@ final class RecentBatchSearch {
             return;
         }
         RecentBatches batches = new RecentBatches();
-        try (LeasedSegments leased = LeasedSegments.from(state, state.localStartOffset)) {
-            search(leased.segments(), batches);
+        try (LeasedSegments leased = LeasedSegments.between(state, state.localStartOffset(), Long.MAX_VALUE)) {
+            search(leased.all(), batches);
         } catch (DamagedSegmentException e) {
             log.warn(
                     "[{}] {}; batches that producers send again may not be recognized as duplicates",
@@ -71,33 +70,28 @@ final class RecentBatchSearch {
         }
     }
 
-    private void search(List<Segment> all, RecentBatches batches) throws IOException {
+    private void search(List<SegmentLease> all, RecentBatches batches) throws IOException {
         int first = all.size();
         long bytes = 0;
         while (first > 0 && bytes < SEARCHED_BYTES) {
             bytes += all.get(--first).sizeBytes();
         }
         int tooMuch = (int) Math.max(0, bytes - SEARCHED_BYTES); // always less than the first segment
-        for (Segment segment : all.subList(first, all.size())) {
+        for (SegmentLease segment : all.subList(first, all.size())) {
             search(segment, tooMuch, batches);
             tooMuch = 0;
         }
     }
 
-    private void search(Segment segment, int position, RecentBatches batches) throws IOException {
-        try (SegmentLease lease = segment.lease()) {
-            if (lease == null) {
-                return; // the log is closed
-            }
-            long start = position == 0 ? segment.baseOffset() : lease.indexedOffsetFrom(position);
-            if (start >= 0) {
-                SegmentBatches.forEach(segment, Math.max(start, state.localStartOffset), state.logEndOffset, batch -> {
-                    // A wrong sequence would make a new batch pass for a duplicate.
-                    if (batch.hasProducerId() && batch.isValid()) {
-                        batches.onBatch(batch);
-                    }
-                });
-            }
+    private void search(SegmentLease segment, int position, RecentBatches batches) throws IOException {
+        long start = position == 0 ? segment.baseOffset() : segment.indexedOffsetFrom(position);
+        if (start >= 0) {
+            SegmentBatches.forEach(segment, Math.max(start, state.localStartOffset()), state.logEndOffset, batch -> {
+                // A wrong sequence would make a new batch pass for a duplicate.
+                if (batch.hasProducerId() && batch.isValid()) {
+                    batches.onBatch(batch);
+                }
+            });
         }
     }
 }

@@ -15,6 +15,9 @@ final class RollPolicy {
         if (active.isEmpty()) {
             return !active.fits(write.lastOffset()); // a new segment would be no better in any other respect
         }
+        if (active.isTruncatedPartInUse()) {
+            return true;
+        }
         if (active.sizeBytes() < LARGE_SEGMENT_BYTES
                 && state.segments.size() >= active.shape().cache().maxSmallSegments()) {
             return !active.fits(write.lastOffset());

@@ -5,7 +5,6 @@ import io.highwater.storage.damage.SegmentWalk;
 import io.highwater.storage.damage.StoredBatch;
 import io.highwater.storage.segment.BatchIterator;
 import io.highwater.storage.segment.LogSlice;
-import io.highwater.storage.segment.Segment;
 import io.highwater.storage.segment.SegmentLease;
 import java.io.IOException;
 import java.util.List;
@@ -25,7 +24,7 @@ final class SegmentBatches {
      *
      * @throws DamagedSegmentException if a batch is damaged, and that is not known; known damage is skipped
      */
-    static void forEach(Segment segment, long start, long end, Consumer<RecordBatch> visitor) throws IOException {
+    static void forEach(SegmentLease segment, long start, long end, Consumer<RecordBatch> visitor) throws IOException {
         anyMatch(segment, start, end, batch -> {
             visitor.accept(batch);
             return false;
@@ -33,13 +32,10 @@ final class SegmentBatches {
     }
 
     /** As {@link #forEach}, but ends at the first batch that is wanted; returns whether there is one. */
-    static boolean anyMatch(Segment segment, long start, long end, Predicate<RecordBatch> wanted) throws IOException {
-        SegmentLease lease = segment.lease();
-        if (lease == null) {
-            throw new IllegalStateException(segment + " is closed");
-        }
+    static boolean anyMatch(SegmentLease lease, long start, long end, Predicate<RecordBatch> wanted)
+            throws IOException {
         LogSlice slice = null;
-        try (lease) {
+        try {
             if (lease.isDamaged()) {
                 // While a log is opened, the ends of its segments may not be known yet.
                 long endOffset = lease.endOffset() > lease.baseOffset() ? lease.endOffset() : SegmentWalk.UNKNOWN_END;
@@ -57,7 +53,7 @@ final class SegmentBatches {
             }
             return false;
         } catch (CorruptRecordException | InvalidRecordException e) {
-            throw new DamagedSegmentException(segment, e);
+            throw new DamagedSegmentException(lease.condition(), e);
         } finally {
             if (slice != null) {
                 slice.release();

@@ -7,7 +7,7 @@ import io.highwater.storage.epoch.LeaderEpoch;
 import io.highwater.storage.epoch.LeaderEpochHistory;
 import io.highwater.storage.producer.ProducerStates;
 import io.highwater.storage.producer.SnapshotCheck;
-import io.highwater.storage.segment.Segment;
+import io.highwater.storage.segment.SegmentCondition;
 import io.highwater.storage.segment.SegmentFiles;
 import io.highwater.storage.segment.SegmentLease;
 import io.highwater.storage.segment.SegmentVersion;
@@ -98,8 +98,8 @@ public final class SegmentExport implements AutoCloseable {
         }
         Path directory = Files.createTempDirectory("highwater-snapshot-");
         scratch = directory;
-        long start = state.localStartOffset;
-        List<Segment> segments = state.segments.all();
+        long start = state.localStartOffset();
+        List<SegmentCondition> segments = state.segments.conditions();
         for (int i = segments.size() - 1; i >= 0; i--) {
             long base = segments.get(i).baseOffset();
             Path earlier = snapshotIn(state.files.directory(), base);
@@ -110,18 +110,18 @@ public final class SegmentExport implements AutoCloseable {
             }
         }
         ProducerStates producers = ProducerStates.open(directory, Long.MAX_VALUE);
-        try {
-            ProducerStateRebuild.rebuild(producers, state.segments, state.damage, start, endOffset, false, nowMs);
-        } catch (IllegalStateException e) {
-            // Only this segment has a lease. Retention, or the deletion of the topic, can close those before it.
-            throw new IOException("the log has changed while its producers were read: " + e.getMessage(), e);
+        try (LeasedSegments leased = LeasedSegments.between(state, 0, endOffset)) {
+            if (state.closed || !leased.reachesBackTo(start + 1)) {
+                throw new IOException("the segments from which its producers are rebuilt have left the log");
+            }
+            ProducerStateRebuild.rebuild(producers, leased, state.damage, start, endOffset, false, nowMs);
         }
         return snapshotIn(directory, endOffset);
     }
 
     /** Whether the log still has this segment, with the same bytes. */
     public boolean isUnchanged() {
-        Segment now = state.segments.floor(version.baseOffset());
+        SegmentCondition now = state.segments.conditionAt(version.baseOffset());
         return now != null && now.version().equals(version) && state.whyUnusable() == null;
     }
 
@@ -135,7 +135,7 @@ public final class SegmentExport implements AutoCloseable {
 
     private List<LeaderEpoch> epochsOfSegment() {
         List<LeaderEpoch> history = state.epochs.entries();
-        int first = LeaderEpochHistory.epochAt(history, Math.max(version.baseOffset(), state.logStartOffset));
+        int first = LeaderEpochHistory.epochAt(history, Math.max(version.baseOffset(), state.logStartOffset()));
         return history.stream()
                 .filter(epoch -> epoch.epoch() >= first && epoch.startOffset() < endOffset)
                 .map(epoch -> epoch.epoch() == first ? new LeaderEpoch(first, 0) : epoch)

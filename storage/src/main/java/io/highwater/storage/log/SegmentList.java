@@ -1,59 +1,66 @@
 package io.highwater.storage.log;
 
 import io.highwater.storage.segment.Segment;
+import io.highwater.storage.segment.SegmentCondition;
 import io.highwater.storage.segment.SegmentLease;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The segments of one log, ascending by base offset, the last one active. Changed under the partition's lock by
- * replacing the array; readers keep the array that they read. A segment that a reader finds closed is no longer in the
- * list: read the list again.
+ * The segments of one log, ascending by base offset, the last one active. Only the log's owner changes the list, and
+ * may call the methods that return a {@link Segment}. Other threads get a {@link SegmentCondition} here, which leads to
+ * no file, and leases from a {@link LogView}. {@code ArchitectureTest} checks that.
  */
 final class SegmentList {
-    private static final Segment[] NONE = new Segment[0];
+    private volatile Content content = new Content(new Segment[0], 0);
 
-    private volatile Segment[] segments = NONE;
+    /** One object, so that no reader sees a removal before it is counted. */
+    @SuppressWarnings("ArrayRecordComponent") // never changed or compared
+    private record Content(Segment[] segments, int removals) {}
+
+    /** How often segments have left the list. */
+    int removals() {
+        return content.removals;
+    }
 
     boolean isEmpty() {
-        return segments.length == 0;
+        return content.segments.length == 0;
     }
 
     int size() {
-        return segments.length;
+        return content.segments.length;
     }
 
     Segment first() {
-        return segments[0];
+        return content.segments[0];
     }
 
     Segment active() {
-        Segment[] now = segments;
+        Segment[] now = content.segments;
         return now[now.length - 1];
     }
 
     /** All segments in order; a copy. */
     List<Segment> all() {
-        return List.of(segments);
+        return List.of(content.segments);
     }
 
     /**
      * The last segment whose base offset is at most {@code offset}, or else the first one, and all segments behind it.
      */
     List<Segment> from(long offset) {
-        Segment[] now = segments;
+        Segment[] now = content.segments;
         return List.of(now).subList(Math.max(0, floor(now, offset)), now.length);
     }
 
     /** The last segment whose base offset is at most {@code offset}; null if there is none. */
     @Nullable
     Segment floor(long offset) {
-        Segment[] now = segments;
+        Segment[] now = content.segments;
         int at = floor(now, offset);
         return at < 0 ? null : now[at];
     }
@@ -61,50 +68,62 @@ final class SegmentList {
     /** The segment behind the one at {@code baseOffset}; null if that is the last. */
     @Nullable
     Segment higher(long baseOffset) {
-        Segment[] now = segments;
+        Segment[] now = content.segments;
         int next = floor(now, baseOffset) + 1;
         return next < now.length ? now[next] : null;
     }
 
-    /**
-     * The segment to look at after this one; null if that was the last. If a compaction has put another one into its
-     * place meanwhile, that is the next: it holds what followed here, too.
-     */
+    /** See {@link #floor}. */
     @Nullable
-    Segment behind(SegmentLease segment) {
-        Segment[] now = segments;
-        int at = floor(now, segment.baseOffset());
-        if (at >= 0 && !segment.isOf(now[at])) {
-            return now[at];
-        }
-        return at + 1 < now.length ? now[at + 1] : null;
+    SegmentCondition conditionAt(long offset) {
+        Segment segment = floor(offset);
+        return segment == null ? null : segment.condition();
+    }
+
+    /** See {@link #higher}. */
+    @Nullable
+    SegmentCondition conditionAbove(long baseOffset) {
+        Segment segment = higher(baseOffset);
+        return segment == null ? null : segment.condition();
+    }
+
+    SegmentCondition activeCondition() {
+        return active().condition();
+    }
+
+    /** See {@link #from}. */
+    List<SegmentCondition> conditionsFrom(long offset) {
+        return from(offset).stream().map(Segment::condition).toList();
+    }
+
+    List<SegmentCondition> conditions() {
+        return conditionsFrom(0);
+    }
+
+    long firstBaseOffset() {
+        return first().baseOffset();
     }
 
     void add(Segment segment) {
-        Segment[] now = segments;
+        Segment[] now = content.segments;
         if (now.length > 0 && now[now.length - 1].baseOffset() >= segment.baseOffset()) {
-            throw new IllegalStateException(segment + " is not behind " + now[now.length - 1]);
+            throw new IllegalStateException(segment + " is not beyond " + now[now.length - 1]);
         }
         Segment[] longer = Arrays.copyOf(now, now.length + 1);
         longer[now.length] = segment;
-        segments = longer;
-    }
-
-    /** Replaces all segments with this one. */
-    void replaceAll(Segment only) {
-        segments = new Segment[] {only};
+        content = new Content(longer, removals());
     }
 
     void removeAll(Collection<Segment> removed) {
         Set<Segment> gone = Set.copyOf(removed);
-        segments = Stream.of(segments).filter(s -> !gone.contains(s)).toArray(Segment[]::new);
+        keepOnly(all().stream().filter(s -> !gone.contains(s)).toList());
     }
 
     /**
      * Puts a segment into the place of neighbours; false, and nothing has changed, if one of them is not here any more.
      */
     boolean replace(List<Segment> neighbours, Segment by) {
-        List<Segment> now = new ArrayList<>(List.of(segments));
+        List<Segment> now = new ArrayList<>(List.of(content.segments));
         int from = now.indexOf(neighbours.get(0));
         int to = from + neighbours.size();
         if (from < 0 || to > now.size() || !now.subList(from, to).equals(neighbours)) {
@@ -112,13 +131,30 @@ final class SegmentList {
         }
         now.subList(from, to).clear();
         now.add(from, by);
-        segments = now.toArray(Segment[]::new);
+        keepOnly(now);
         return true;
+    }
+
+    /** As {@link #replace}, for leased neighbours. Returns them, or none if nothing has changed. */
+    List<Segment> replaceLeased(List<SegmentLease> neighbours, Segment by) {
+        List<Segment> found = new ArrayList<>();
+        for (SegmentLease lease : neighbours) {
+            Segment segment = floor(lease.baseOffset());
+            if (segment == null || !lease.isOf(segment)) {
+                return List.of();
+            }
+            found.add(segment);
+        }
+        return replace(found, by) ? found : List.of();
+    }
+
+    private void keepOnly(List<Segment> remaining) {
+        content = new Content(remaining.toArray(Segment[]::new), removals() + 1);
     }
 
     long sizeBytes() {
         long sum = 0;
-        for (Segment segment : segments) {
+        for (Segment segment : content.segments) {
             sum += segment.sizeBytes();
         }
         return sum;

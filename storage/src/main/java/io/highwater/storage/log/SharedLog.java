@@ -3,12 +3,10 @@ package io.highwater.storage.log;
 import io.highwater.storage.damage.Damage;
 import io.highwater.storage.damage.KnownDamage;
 import io.highwater.storage.epoch.LeaderEpoch;
-import io.highwater.storage.epoch.LeaderEpochHistory;
 import io.highwater.storage.epoch.LeaderEpochHistory.EpochEndOffset;
 import io.highwater.storage.producer.ProducerStates;
-import io.highwater.storage.segment.AbortedTxn;
 import io.highwater.storage.segment.LogSlice;
-import io.highwater.storage.segment.Segment;
+import io.highwater.storage.segment.SegmentCondition;
 import io.highwater.storage.segment.SegmentLease;
 import io.highwater.storage.segment.SegmentVersion;
 import io.highwater.storage.segment.TimestampedOffset;
@@ -28,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * in the middle of a change the log refuses everything, as a closed one does: with
  * {@link org.apache.kafka.common.errors.KafkaStorageException} or KAFKA_STORAGE_ERROR.
  */
-public abstract sealed class SharedLog permits PartitionLog {
+public abstract sealed class SharedLog implements LogOffsets permits PartitionLog {
     final LogState state;
     final LogFlush flush;
     final WritePreparation preparation;
@@ -46,7 +44,7 @@ public abstract sealed class SharedLog permits PartitionLog {
         this.segmentsToDelete = new SegmentsToDelete(state);
         this.truncation = new LogTruncation(state, flush, segmentsToDelete);
         this.retention = new LogRetention(state, writer, truncation, segmentsToDelete);
-        this.reads = new LogReader(state);
+        this.reads = state.reader;
     }
 
     // ---- state ----
@@ -66,9 +64,9 @@ public abstract sealed class SharedLog permits PartitionLog {
         return state.settings;
     }
 
-    /** First offset of the log (inclusive). */
+    @Override
     public long logStartOffset() {
-        return state.logStartOffset;
+        return state.logStartOffset();
     }
 
     /**
@@ -76,17 +74,17 @@ public abstract sealed class SharedLog permits PartitionLog {
      * is written first if it lags. May wait for the disk.
      */
     public long logStartToStore() {
-        long start = state.logStartOffset;
+        long start = state.logStartOffset();
         flush.flushStartOfEpochs();
         return start;
     }
 
-    /** First offset that {@link #read} finds. With tiered storage, those before it are in the remote store. */
+    @Override
     public long localStartOffset() {
-        return state.localStartOffset;
+        return state.localStartOffset();
     }
 
-    /** Next offset to be written (exclusive end). */
+    @Override
     public long logEndOffset() {
         return state.logEndOffset;
     }
@@ -128,8 +126,8 @@ public abstract sealed class SharedLog permits PartitionLog {
 
     /** For the owner of a closed log: a segment that something else has removed, or null. */
     public @Nullable Path missingFile() {
-        return state.segments.all().stream()
-                .map(Segment::path)
+        return state.segments.conditions().stream()
+                .map(SegmentCondition::path)
                 .filter(Files::notExists)
                 .findFirst()
                 .orElse(null);
@@ -157,13 +155,13 @@ public abstract sealed class SharedLog permits PartitionLog {
 
     /** Base offset of the oldest segment that a start would find, at or below the log start. */
     public long firstSegmentBaseOffset() {
-        return Math.min(state.segments.first().baseOffset(), segmentsToDelete.firstBaseOffset());
+        return Math.min(state.segments.firstBaseOffset(), segmentsToDelete.firstBaseOffset());
     }
 
     /** Base offset of the segment that {@code offset} belongs to. */
     public long segmentBaseOffset(long offset) {
-        Segment segment = state.segments.floor(offset);
-        return (segment == null ? state.segments.first() : segment).baseOffset();
+        SegmentCondition segment = state.segments.conditionAt(offset);
+        return segment == null ? state.segments.firstBaseOffset() : segment.baseOffset();
     }
 
     /** All below it has been compacted; 0 if nothing has. */
@@ -171,7 +169,7 @@ public abstract sealed class SharedLog permits PartitionLog {
         return state.firstDirtyOffset;
     }
 
-    /** Latest leader epoch, -1 if there is none. */
+    @Override
     public int latestEpoch() {
         return state.epochs.latestEpoch();
     }
@@ -213,7 +211,7 @@ public abstract sealed class SharedLog permits PartitionLog {
 
     /** For tiered storage. */
     public LogTiering tiering() {
-        return new LogTiering(state, reads);
+        return new LogTiering(state);
     }
 
     // ---- append ----
@@ -224,6 +222,14 @@ public abstract sealed class SharedLog permits PartitionLog {
     }
 
     // ---- read ----
+
+    /**
+     * Runs a read until it has seen one state of the log; see {@link LogView}. Whatever bounds it, such as the high
+     * watermark, is taken inside it.
+     */
+    public <T extends @Nullable Object, E extends Exception> T inOneState(LogView.Read<T, E> read) throws E {
+        return LogView.inOneState(state, read);
+    }
 
     /**
      * Reads batches of one segment, from the one that contains {@code fetchOffset} on; {@code maxBytes} may cut the
@@ -238,24 +244,17 @@ public abstract sealed class SharedLog permits PartitionLog {
      */
     public @Nullable LogSlice read(long fetchOffset, int maxBytes, long upperBound, boolean minOneBatch)
             throws IOException {
-        return reads.read(fetchOffset, maxBytes, upperBound, minOneBatch, false);
-    }
-
-    /** As {@link #read}, for a fetch: checks old batches if the watcher allows it, and notices readers that are stuck. */
-    public @Nullable LogSlice serve(long fetchOffset, int maxBytes, long upperBound, boolean minOneBatch)
-            throws IOException {
-        return reads.serve(fetchOffset, maxBytes, upperBound, minOneBatch);
-    }
-
-    /** As {@link #read}, up to the log end and at least one batch; checks each. Waits for the disk. */
-    public @Nullable LogSlice readChecked(long fetchOffset, int maxBytes) throws IOException {
-        return reads.read(fetchOffset, maxBytes, Long.MAX_VALUE, true, true);
+        return inOneState(view -> {
+            LogSlice slice = view.read(fetchOffset, maxBytes, upperBound, minOneBatch);
+            view.keepSlice();
+            return slice;
+        });
     }
 
     /**
      * The first offset from this one on that known damage keeps from a reader; {@link Long#MAX_VALUE} if there is none.
      *
-     * @param committedOnly whether the reader needs the {@link #abortedTransactions}, which a wrong index withholds
+     * @param committedOnly whether the reader needs the {@link LogView#abortedTransactions}, which a wrong index withholds
      */
     public long firstRefusedOffset(long offset, boolean committedOnly) {
         return reads.firstRefused(offset, committedOnly);
@@ -263,12 +262,12 @@ public abstract sealed class SharedLog permits PartitionLog {
 
     /** Whether a read from this offset finds its files open. */
     public boolean isOpenAt(long offset) {
-        Segment segment = state.segments.floor(offset);
+        SegmentCondition segment = state.segments.conditionAt(offset);
         return segment != null && segment.isOpen() && !state.hasWrongIndex(segment.baseOffset());
     }
 
     /**
-     * The work that {@link #abortedTransactions} may have for a read from this offset, in index entries. It stops
+     * The work that {@link LogView#abortedTransactions} may have for a read from this offset, in index entries. It stops
      * counting at {@code enough}, and opens no file.
      */
     public long abortSearchSteps(long fetchOffset, long enough) {
@@ -281,15 +280,6 @@ public abstract sealed class SharedLog permits PartitionLog {
     }
 
     /**
-     * The aborted transactions that have records in a slice, and possibly some more. Call it before the slice is released.
-     *
-     * @throws io.highwater.storage.damage.DamagedReadException if the index for some of its offsets is damaged
-     */
-    public List<AbortedTxn> abortedTransactions(LogSlice slice) throws IOException {
-        return reads.abortedTransactions(slice);
-    }
-
-    /**
      * The last stable offset (exclusive): no transaction below it is open. It is never below the log start offset, also
      * if an open transaction began with records that are deleted: readers start there.
      */
@@ -299,7 +289,7 @@ public abstract sealed class SharedLog permits PartitionLog {
 
     // ---- lookups ----
 
-    /** Where an epoch ended: the largest epoch up to the one asked for, and its end; see {@link LeaderEpochHistory}. */
+    @Override
     public EpochEndOffset endOffsetForEpoch(int leaderEpoch) {
         return state.epochs.endOffsetFor(leaderEpoch, state.logEndOffset);
     }
@@ -321,58 +311,54 @@ public abstract sealed class SharedLog permits PartitionLog {
 
     /** The log start offset; timestamp -1. */
     public TimestampedOffset earliest() {
-        return reads.withEpoch(state.logStartOffset);
+        return reads.withEpoch(state.logStartOffset());
     }
 
     /** The local start offset; timestamp -1. */
     public TimestampedOffset earliestLocal() {
-        return reads.withEpoch(state.localStartOffset);
-    }
-
-    /**
-     * The first record with this timestamp (ms) or a later one; null if there is none. May read a whole segment.
-     *
-     * @throws io.highwater.storage.damage.DamagedReadException if records that have to be searched are damaged
-     */
-    public @Nullable TimestampedOffset offsetForTimestamp(long timestampMs) throws IOException {
-        return reads.ofTimestamp(timestampMs);
-    }
-
-    /** The first record with the largest timestamp of the log; null if no record has one. */
-    public @Nullable TimestampedOffset offsetOfMaxTimestamp() throws IOException {
-        return reads.ofMaxTimestamp();
+        return reads.withEpoch(state.localStartOffset());
     }
 
     // ---- retention and compaction ----
 
-    /** Copies what {@link PartitionLog#truncateTo} would remove; false if something is left out. Waits for the disk. */
-    boolean copyFrom(long offset, Path folder, long maxBytes) throws IOException {
-        return truncation.copyFrom(offset, folder, maxBytes);
-    }
-
-    /** What retention goes by; null if segments are being deleted. May wait for the disk. */
+    /** What retention goes by; null if the log is closed. May wait for the disk. */
     public @Nullable LogAges ages() throws IOException {
-        return LogAges.of(state);
+        return inOneState(view -> LogAges.of(state, view));
     }
 
     /** Reads the timestamps that {@link PartitionLog#retain} will ask for, and confirms them from the batches. Without that, the age of a segment from before the start does not delete it. Waits for the disk. */
     public void prepareRetention(long nowMs) throws IOException {
-        retention.prepare(nowMs);
+        TimestampConfirmation.forRetention(state, logStartOffset(), nowMs);
     }
 
-    /** Leases on the segments as they are now, for a compaction; null if some are being deleted. To be closed. */
+    /** Leases on the segments as they are now, for a compaction; null if the log is closed. To be closed. */
     public @Nullable LogCompaction compaction() {
-        return LogCompaction.begin(state, segmentsToDelete);
+        return inOneState(view -> state.closed ? null : new LogCompaction(state, view, segmentsToDelete));
+    }
+
+    /** Keeps the records below {@code endOffset} readable as they are now. To be closed. */
+    public LogSnapshot snapshot(long endOffset) {
+        state.hasSnapshot = true;
+        return inOneState(view -> new LogSnapshot(state, view, endOffset));
     }
 
     /** A lease on the first segment that begins above {@code baseOffset}; null if that is the active one, or none. */
     public @Nullable SegmentLease leaseSealedAbove(long baseOffset) {
-        return reads.leaseSealedAbove(baseOffset);
+        return inOneState(view -> {
+            SegmentLease next = view.segmentAbove(baseOffset);
+            if (next == null || state.segments.conditionAbove(next.baseOffset()) == null) {
+                return null;
+            }
+            view.keepSegment();
+            return next;
+        });
     }
 
     /** What each segment holds, also after the log was closed. */
     public List<SegmentVersion> segmentVersions() {
-        return state.segments.all().stream().map(Segment::version).toList();
+        return state.segments.conditions().stream()
+                .map(SegmentCondition::version)
+                .toList();
     }
 
     // ---- flush ----

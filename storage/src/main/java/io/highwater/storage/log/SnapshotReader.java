@@ -56,7 +56,7 @@ final class SnapshotReader {
         SegmentLease lease = segment.lease;
         boolean goesOn = from == cursor.offset && lease.baseOffset() == cursor.segment;
         long lowest = goesOn ? from : lease.baseOffset();
-        int position = goesOn ? cursor.position : from <= lowest ? 0 : lease.positionBefore(from);
+        int position = goesOn ? cursor.position : from <= lowest ? 0 : positionBefore(lease, from);
         while (position < segment.sizeBytes) {
             ByteBuffer bytes = wholeBatches(segment, position, buffer);
             for (int at = 0; at < bytes.limit(); at += BatchHeader.sizeInBytes(bytes, at)) {
@@ -74,6 +74,11 @@ final class SnapshotReader {
             position += bytes.limit();
         }
         return null;
+    }
+
+    /** A truncation of later records changes the index too. */
+    private int positionBefore(SegmentLease segment, long offset) throws IOException {
+        return LogView.inOneState(state, view -> segment.positionBefore(offset));
     }
 
     /** The offsets in [from, to) have no batch. */

@@ -3,6 +3,7 @@ package io.highwater.storage.log;
 import io.highwater.storage.damage.Damage;
 import io.highwater.storage.damage.SegmentWalk;
 import io.highwater.storage.damage.StoredBatch;
+import io.highwater.storage.segment.SegmentCondition;
 import io.highwater.storage.segment.SegmentLease;
 import io.highwater.storage.segment.SegmentVersion;
 import io.highwater.storage.segment.TimestampedOffset;
@@ -23,6 +24,34 @@ final class TimestampConfirmation implements SegmentWalk.Visitor {
         this.entry = entry;
     }
 
+    /** Of the segments that seem old, as far as their age may matter: below an offset, and up to the first that stays. */
+    static void forRetention(LogState state, long deletedBelow, long nowMs) throws IOException {
+        LogSettings.Retention limits = state.settings.localRetention();
+        if (!limits.delete() || limits.ms() < 0) {
+            return;
+        }
+        long surplusBytes = limits.bytes() < 0 ? -1 : state.segments.sizeBytes() - limits.bytes();
+        for (SegmentCondition segment : state.segments.conditions()) {
+            surplusBytes -= segment.sizeBytes();
+            boolean isYoung = LogView.inOneState(
+                    state, view -> isYoung(state, view.segmentAt(segment.baseOffset()), limits.ms(), nowMs));
+            if (isYoung && surplusBytes < 0 && segment.endOffset() > deletedBelow) {
+                return;
+            }
+        }
+    }
+
+    private static boolean isYoung(LogState state, @Nullable SegmentLease segment, long retentionMs, long nowMs)
+            throws IOException {
+        if (segment == null || segment.isEmpty()) {
+            return false;
+        }
+        if (nowMs - segment.lastUsedMs() > retentionMs) {
+            confirm(state, segment);
+        }
+        return nowMs - segment.lastUsedMs() <= retentionMs;
+    }
+
     /** Usually reads only the segment's end. If batches are damaged, the good ones and the index decide. */
     static void confirm(LogState state, SegmentLease segment) throws IOException {
         if (segment.isLargestTimestampConfirmed()) {
@@ -35,7 +64,7 @@ final class TimestampConfirmation implements SegmentWalk.Visitor {
         TimestampConfirmation read = new TimestampConfirmation(entry);
         state.checks.walk(segment).runFrom(position, read);
         // The index of the active segment gets its last entry when that is rolled.
-        boolean agrees = read.agrees(segment.isOf(state.segments.active()));
+        boolean agrees = read.agrees(segment.condition().isSame(state.segments.activeCondition()));
         if (!agrees && position > 0) {
             read = new TimestampConfirmation(entry);
             state.checks.walk(segment).run(read);

@@ -60,6 +60,9 @@ public final class ProducerStates {
 
     private volatile long firstUnstableOffset = ALL_STABLE;
 
+    /** See {@link #holdFirstUnstableOffset}. */
+    private boolean isHeld;
+
     /** Null unless a repair reads the log. Any thread may clear it. */
     private volatile @Nullable TransactionWatch watch;
 
@@ -271,6 +274,19 @@ public final class ProducerStates {
         return firstUnstableOffset;
     }
 
+    /** Keeps {@link #firstUnstableOffset} where it is, or at this offset if that is lower, while the state is rebuilt. */
+    public void holdFirstUnstableOffset(long atMost) {
+        long held = Math.min(firstUnstableOffset, atMost);
+        firstUnstableOffset = held;
+        isHeld = true;
+    }
+
+    /** Ends {@link #holdFirstUnstableOffset}. */
+    public void releaseFirstUnstableOffset() {
+        isHeld = false;
+        publish();
+    }
+
     /** The state contains all batches below this offset. */
     public long endOffset() {
         return endOffset;
@@ -283,7 +299,7 @@ public final class ProducerStates {
 
     /**
      * The open transaction that holds back the last stable offset; null if there is none. Its producer counts as idle
-     * from the first call after its last write, or from the last {@link #removeExpired}.
+     * from {@link #onActive}, or else from the next {@link #removeExpired}.
      */
     public @Nullable OpenTransaction oldestTransaction(long nowMs) {
         Map.Entry<Long, Long> oldest = open.firstEntry();
@@ -291,11 +307,16 @@ public final class ProducerStates {
         if (state == null) {
             return null;
         }
-        if (state.idleSinceMs == ProducerState.NONE) {
+        long idleMs = state.idleSinceMs == ProducerState.NONE ? 0 : Math.max(0, nowMs - state.idleSinceMs);
+        return new OpenTransaction(state.producerId, state.epoch, state.transactionFirstOffset, idleMs);
+    }
+
+    /** A batch of this producer was just appended or replayed. Only an open transaction needs the time. */
+    public void onActive(long producerId, long nowMs) {
+        ProducerState state = find(producerId);
+        if (state != null && state.hasOpenTransaction()) {
             state.idleSinceMs = nowMs;
         }
-        return new OpenTransaction(
-                state.producerId, state.epoch, state.transactionFirstOffset, Math.max(0, nowMs - state.idleSinceMs));
     }
 
     /** Whether the next batch of this producer is checked against its last one. */
@@ -649,6 +670,9 @@ public final class ProducerStates {
     }
 
     private void publish() {
+        if (isHeld) {
+            return;
+        }
         long first = open.isEmpty() ? ALL_STABLE : open.firstKey();
         firstUnstableOffset = uncommitted.isEmpty() ? first : Math.min(first, uncommitted.firstKey());
     }

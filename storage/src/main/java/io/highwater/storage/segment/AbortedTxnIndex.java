@@ -39,8 +39,8 @@ final class AbortedTxnIndex implements Closeable {
     private volatile AbortDigests digests = AbortDigests.NONE;
     private volatile boolean isDistrusted;
 
-    /** Number of truncations: a reader that finds it changed may have read beyond the end. */
-    private volatile int truncations;
+    /** Whether the file still has entries that {@link #hideFrom} has dropped. Writer only. */
+    private boolean hasHidden;
 
     private volatile @Nullable FileChannel channel;
 
@@ -144,19 +144,7 @@ final class AbortedTxnIndex implements Closeable {
         if (isDistrusted) {
             throw new CorruptRecordException(path().getFileName() + " is being replaced by a repair");
         }
-        int version = truncations;
-        try {
-            return collect(fetchOffset, upperBoundOffset, digests, found);
-        } catch (IOException | CorruptRecordException e) {
-            if (truncations != version) {
-                return false; // the records in question were truncated as well
-            }
-            throw e;
-        }
-    }
-
-    private boolean collect(long fetchOffset, long upperBoundOffset, AbortDigests known, List<AbortedTxn> found)
-            throws IOException {
+        AbortDigests known = digests;
         long from = fetchOffset - baseOffset;
         for (int block = known.firstBlockFrom(from); block <= known.fullBlocks(); block++) {
             boolean isFull = block < known.fullBlocks();
@@ -177,13 +165,20 @@ final class AbortedTxnIndex implements Closeable {
         return false;
     }
 
-    /** Drops transactions whose marker is at {@code offset} or later. */
-    void truncateTo(long offset) throws IOException {
+    /** New readers see no transaction whose marker is at {@code offset} or later. Call {@link #eraseHidden} next. */
+    void hideFrom(long offset) throws IOException {
         AbortDigests known = digests;
         long from = offset - baseOffset;
         if (known.entries() > 0 && known.lastOffset() >= from) {
-            truncated(below(known, from));
+            digests = below(known, from);
+            hasHidden = true;
+        }
+    }
+
+    void eraseHidden() throws IOException {
+        if (hasHidden) {
             channel().truncate((long) entries() * ENTRY_SIZE);
+            hasHidden = false;
         }
     }
 
@@ -202,7 +197,7 @@ final class AbortedTxnIndex implements Closeable {
     }
 
     void reset() throws IOException {
-        truncated(AbortDigests.NONE);
+        digests = AbortDigests.NONE;
         if (exists()) {
             channel().truncate(0);
         }
@@ -245,12 +240,6 @@ final class AbortedTxnIndex implements Closeable {
         if (current != null) {
             current.close();
         }
-    }
-
-    private void truncated(AbortDigests kept) {
-        digests = kept; // before the counter, or a reader could take the old number for valid after the truncation
-        int version = truncations + 1; // one writer
-        truncations = version;
     }
 
     private static int countBelow(long relativeOffset, long[] digests) {

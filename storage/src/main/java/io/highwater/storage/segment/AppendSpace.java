@@ -26,6 +26,8 @@ final class AppendSpace {
     /** Whether appends have ended, and the indexes still have their full size. Guarded by {@link #indexes}. */
     private boolean untrimmed;
 
+    private volatile boolean wasTruncatedInUse;
+
     AppendSpace(SegmentConfig shape, LogFile logFile, SegmentIndexes indexes) {
         this.shape = shape;
         this.logFile = logFile;
@@ -34,6 +36,16 @@ final class AppendSpace {
 
     boolean isSealed() {
         return sealed;
+    }
+
+    /** @param isInUse whether a reader may be using what was removed */
+    void onTruncated(boolean isInUse) {
+        wasTruncatedInUse = isInUse;
+    }
+
+    /** See {@link Segment#isTruncatedPartInUse}. The zeros are cut off after the last reader. */
+    boolean isTruncatedPartInUse() {
+        return wasTruncatedInUse && logFile.hasZeros();
     }
 
     /** See {@link Segment#isReadyFor}; {@code end} is the size of the segment. */
@@ -85,7 +97,7 @@ final class AppendSpace {
         sealed = true;
     }
 
-    /** The files will be deleted. */
+    /** The files will be deleted, or may soon be those of another log. */
     void cancelTrim() {
         synchronized (indexes) {
             untrimmed = false;
@@ -95,7 +107,7 @@ final class AppendSpace {
     /** See {@link Segment#trimIndexes}. */
     void trim(SegmentHandles handles) throws IOException {
         synchronized (indexes) {
-            if (untrimmed) {
+            if (untrimmed && !isTruncatedPartInUse()) {
                 try {
                     handles.run(indexes::trim);
                     untrimmed = false;

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * zeros to each page through the channel, which throws an {@link IOException} if the disk is full.
  *
  * <p>One writer; readers may read at any time, up to the number of entries that they have read before. If the index is
- * truncated meanwhile, they may find zeros, which lead them to the segment's start.
+ * truncated meanwhile, they may find zeros; the log then repeats their read.
  */
 final class IndexFile {
     private static final int PAGE = 4096;
@@ -47,6 +47,9 @@ final class IndexFile {
 
     /** Below this the file has disk space for its pages. Writer only. */
     private int reservedBytes;
+
+    /** The entries beyond {@link #entries} that the file still has. Writer only. */
+    private int hiddenEntries;
 
     /**
      * Mappings that were replaced by longer ones. Readers may still use them, so they are unmapped with the segment.
@@ -92,7 +95,7 @@ final class IndexFile {
         }
     }
 
-    /** Cuts the file off behind the last entry. Readers never read there, so the mapping can stay. */
+    /** Cuts the file off after the last entry. The mapping stays, so no reader may have counted more entries. */
     synchronized void trim() throws IOException {
         bytes();
         try (FileChannel channel = FileChannel.open(path(), StandardOpenOption.WRITE)) {
@@ -154,15 +157,34 @@ final class IndexFile {
         entries = newEntries;
     }
 
-    /** Removes all entries but the first {@code remaining} ones: after a crash, only zeros show where the index ends. */
+    /** Removes all entries but the first {@code remaining} ones. */
     void truncate(int remaining) throws IOException {
-        int end = entries() * entrySize;
-        entries = Math.min(entries, remaining);
+        hideFrom(remaining);
+        eraseHidden();
+    }
+
+    /** New readers see only the entries before this slot. Call {@link #eraseHidden} next. */
+    void hideFrom(int slot) throws IOException {
+        int before = entries();
+        hiddenEntries = Math.max(0, before - slot);
+        entries = before - hiddenEntries;
+    }
+
+    /** After a crash, only zeros show where the index ends. */
+    void eraseHidden() throws IOException {
+        int start = entries * entrySize;
+        int end = start + hiddenEntries * entrySize;
+        hiddenEntries = 0;
         ByteBuffer bytes = bytes();
-        for (int position = entries * entrySize; position < end; position += Integer.BYTES) {
+        for (int position = start; position < end; position += Integer.BYTES) {
             bytes.putInt(position, 0);
         }
-        onStored(entries * entrySize, end);
+        onStored(start, end);
+    }
+
+    /** The bytes of the file that no append is writing: all, if it was never opened. */
+    int completeBytes() {
+        return region != null || wasMapped ? entries * entrySize : Integer.MAX_VALUE;
     }
 
     private void onStored(int start, int end) throws IOException {

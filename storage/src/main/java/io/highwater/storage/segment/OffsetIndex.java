@@ -97,9 +97,9 @@ final class OffsetIndex extends SparseIndex {
         file().setEntries(entries + 1);
     }
 
-    /** Drops the entries of batches that end at {@code offset} or later. */
-    void truncateTo(long offset) throws IOException {
-        file().truncate(floorSlot(offset - 1) + 1);
+    @Override
+    int entriesBelow(long offset) throws IOException {
+        return floorSlot(offset - 1) + 1;
     }
 
     private int floorSlot(long offset) throws IOException {

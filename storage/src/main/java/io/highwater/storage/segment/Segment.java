@@ -171,7 +171,7 @@ public final class Segment {
             if (logFile.end() > sizeBytes()) {
                 logFile.takeBack(sizeBytes());
                 if (!(cause instanceof InternalError)) { // then the log is not written again before its recovery
-                    indexer.truncateTo(endOffset());
+                    indexer.truncateTo(endOffset(), () -> {});
                 }
             }
         } catch (IOException e) {
@@ -207,28 +207,37 @@ public final class Segment {
     }
 
     /**
-     * Removes the bytes from a position on, and accepts appends from an offset on.
+     * Removes the bytes from a position on, and accepts appends from an offset on. What remains is readable throughout.
      *
+     * @param outdateReads makes the reads that are under way begin again; runs before what they may use is changed
      * @return number of removed bytes
      */
-    public int truncateAt(int position, long offset, long nowMs) throws IOException {
+    public int truncateAt(int position, long offset, long nowMs, Runnable outdateReads) throws IOException {
         return handles.get(() -> {
             int end = sizeBytes();
-
             space.unseal();
-            indexer.truncateTo(offset);
             hotTail.truncated();
-            positions.truncate(SegmentTail.opened(offset, position));
+            positions.truncate(timestamps.tailAt(offset, position));
+            outdateReads.run();
+            indexer.truncateTo(offset, outdateReads);
             // A reader that took its lease before this line is counted here; a later one sees the new tail.
+            space.onTruncated(handles.hasOtherPins());
             logFile.truncate(position, !leases.hasNoReaders());
             logFile.trimZeros(leases); // the last reader may have returned its lease before there was anything to trim
             if (position == 0) {
                 createdMs = nowMs;
                 firstTimestampMs = UNREAD;
             }
-            positions.publish(timestamps.searchLargest());
             return end - position;
         });
+    }
+
+    /**
+     * Whether a reader from before a truncation may still use what that has removed. Meanwhile nothing may be appended,
+     * or a response that waits in a socket would show the new records. Nor are the indexes trimmed.
+     */
+    public boolean isTruncatedPartInUse() {
+        return space.isTruncatedPartInUse();
     }
 
     /** Sets the end offset, which is unknown after it was opened. */
@@ -289,14 +298,6 @@ public final class Segment {
         });
     }
 
-    /**
-     * Whether a truncation has left zeros behind the data, because there were readers. They are cut off after the last
-     * one.
-     */
-    public boolean hasZeros() {
-        return logFile.hasZeros();
-    }
-
     /** Closes the files until they are needed again, unless they are in use. */
     public void closeFiles() {
         handles.closeIfUnused();
@@ -304,6 +305,7 @@ public final class Segment {
 
     /** Returns the owner's lease: the files are closed after the last reader. */
     public void close() {
+        space.cancelTrim();
         if (leases.tryEnd()) {
             handles.end();
             return;
@@ -322,6 +324,7 @@ public final class Segment {
         if (leases.hasNoReaders() || handles.hasRoom()) {
             close();
         } else {
+            space.cancelTrim();
             handles.giveUp();
             afterRelease(leases.releaseAsOwner());
         }
@@ -364,7 +367,7 @@ public final class Segment {
 
     // ---- for any thread ----
 
-    /** For checks for damage. */
+    /** What may be known of it without a lease. */
     public SegmentCondition condition() {
         return new SegmentCondition(this);
     }

@@ -5,12 +5,67 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What checks for damage need of a segment, and what they leave there. Opens no file. Any thread. */
+/** What may be known of a segment without a lease, and what checks for damage leave there. Any thread. */
 public final class SegmentCondition {
     private final Segment segment;
 
     SegmentCondition(Segment segment) {
         this.segment = segment;
+    }
+
+    /** Whether both are of one segment, and not only of one base offset. */
+    public boolean isSame(@Nullable SegmentCondition other) {
+        return other != null && other.segment == segment;
+    }
+
+    /** See {@link Segment#baseOffset}. */
+    public long baseOffset() {
+        return segment.baseOffset();
+    }
+
+    /** See {@link Segment#endOffset}. */
+    public long endOffset() {
+        return segment.endOffset();
+    }
+
+    /** Size of all batches in bytes. */
+    public int sizeBytes() {
+        return segment.sizeBytes();
+    }
+
+    /** What the segment holds now. */
+    public SegmentVersion version() {
+        return segment.version();
+    }
+
+    /** Where its batches are now; a deletion or a compaction changes that. */
+    public Path path() {
+        return segment.path();
+    }
+
+    /** Whether everything from {@code offset} on was written recently and is therefore in memory. */
+    public boolean isHotFrom(long offset) {
+        return segment.isHotFrom(offset);
+    }
+
+    /** See {@link Segment#isOpen}. */
+    public boolean isOpen() {
+        return segment.isOpen();
+    }
+
+    /** Whether a truncation has left zeros after the data for its readers. They are cut off after the last one. */
+    public boolean hasZeros() {
+        return segment.logFile().hasZeros();
+    }
+
+    /** The bytes of its offset index that no append is writing. */
+    public int completeOffsetIndexBytes() {
+        return segment.indexes().offsets().file().completeBytes();
+    }
+
+    /** The bytes of its time index that no append is writing. */
+    public int completeTimeIndexBytes() {
+        return segment.indexes().times().file().completeBytes();
     }
 
     /** Whether it has bad bytes, so that every read has to check its batches. */

@@ -121,6 +121,11 @@ final class SegmentHandles {
         }
     }
 
+    /** For a caller with a pin. */
+    synchronized boolean hasOtherPins() {
+        return pins > 1;
+    }
+
     synchronized void unpin() {
         pins--;
     }

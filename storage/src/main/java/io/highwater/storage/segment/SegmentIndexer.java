@@ -15,9 +15,9 @@ final class SegmentIndexer {
         this.intervalBytes = intervalBytes;
     }
 
-    /** Removes the entries from {@code offset} on. */
-    void truncateTo(long offset) throws IOException {
-        indexes.truncateTo(offset);
+    /** See {@link SegmentIndexes#truncateTo}. */
+    void truncateTo(long offset, Runnable beforeErasing) throws IOException {
+        indexes.truncateTo(offset, beforeErasing);
         bytesSinceEntry = 0;
     }
 

@@ -89,10 +89,15 @@ record SegmentIndexes(OffsetIndex offsets, TimeIndex times, AbortedTxnIndex txns
         times.file().trim();
     }
 
-    void truncateTo(long offset) throws IOException {
-        offsets.truncateTo(offset);
-        times.truncateTo(offset);
-        txns.truncateTo(offset);
+    /** Removes the entries from an offset on. {@code beforeErasing} runs once new readers no longer see them. */
+    void truncateTo(long offset, Runnable beforeErasing) throws IOException {
+        offsets.hideFrom(offset);
+        times.hideFrom(offset);
+        txns.hideFrom(offset);
+        beforeErasing.run();
+        offsets.file().eraseHidden();
+        times.file().eraseHidden();
+        txns.eraseHidden();
     }
 
     void force() throws IOException {

@@ -24,10 +24,9 @@ public final class SegmentLease implements AutoCloseable {
         this.segment = segment;
     }
 
-    /** Another lease on the segment of a slice that is neither empty nor released. */
-    public static SegmentLease of(LogSlice slice) {
-        slice.segment().leaseAgain();
-        return new SegmentLease(slice.segment());
+    /** What is known of the segment without its files. */
+    public SegmentCondition condition() {
+        return segment.condition();
     }
 
     /** Whether this is a lease on that segment. */

@@ -17,7 +17,7 @@ final class SegmentPositions {
     private final OffsetIndex index;
     private volatile SegmentTail tail;
 
-    /** Number of truncations; a reader that finds it changed must repeat its lookup. */
+    /** Number of truncations; each outdates {@link #recent}. */
     private volatile int truncations;
 
     /** The last upper bound of a read. Mostly the high watermark, from which the reader will continue. */
@@ -36,11 +36,6 @@ final class SegmentPositions {
 
     SegmentTail tail() {
         return tail;
-    }
-
-    /** Number of truncations, to notice one during a lookup. */
-    int truncations() {
-        return truncations;
     }
 
     void publish(SegmentTail newTail) {
@@ -71,20 +66,15 @@ final class SegmentPositions {
      * @throws CorruptRecordException if a batch is damaged
      */
     long find(long fetchOffset, int maxBytes, long upperBound, boolean minOneBatch) throws IOException {
-        while (true) {
-            int version = truncations;
-            SegmentTail t = tail;
-            int end = boundary(upperBound, t, version);
-            int start = positionOf(fetchOffset, t);
-            int size = sizeToRead(start, end, t, maxBytes, minOneBatch);
-            if (truncations != version) {
-                continue; // rare: the segment was truncated meanwhile
-            }
-            if (size == BatchScan.DAMAGED) {
-                throw new CorruptRecordException(damage(fetchOffset));
-            }
-            return start == BatchScan.NONE ? NOWHERE : (long) start << Integer.SIZE | size;
+        int version = truncations;
+        SegmentTail t = tail;
+        int end = boundary(upperBound, t, version);
+        int start = positionOf(fetchOffset, t);
+        int size = sizeToRead(start, end, t, maxBytes, minOneBatch);
+        if (size == BatchScan.DAMAGED) {
+            throw new CorruptRecordException(damage(fetchOffset));
         }
+        return start == BatchScan.NONE ? NOWHERE : (long) start << Integer.SIZE | size;
     }
 
     static int position(long found) {

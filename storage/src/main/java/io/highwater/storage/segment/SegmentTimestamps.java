@@ -89,14 +89,14 @@ final class SegmentTimestamps {
     @Nullable
     TimestampedOffset find(long timestampMs, long startOffset, int maxRecordBytes) throws IOException {
         long from = Math.max(indexes.times().floorOffset(timestampMs), startOffset);
-        return scan(from, timestampMs, startOffset, maxRecordBytes);
+        return search(positions.tail(), from, timestampMs, startOffset, maxRecordBytes);
     }
 
     /** The first record with the largest timestamp. */
     @Nullable
     TimestampedOffset findLargest(int maxRecordBytes) throws IOException {
         SegmentTail t = withLargest();
-        return t.maxTimestampMs() < 0 ? null : scan(t.maxTimestampOffset(), t.maxTimestampMs(), 0, maxRecordBytes);
+        return t.maxTimestampMs() < 0 ? null : search(t, t.maxTimestampOffset(), t.maxTimestampMs(), 0, maxRecordBytes);
     }
 
     /** The tail, with the largest timestamp from the time index if no append has set it yet. */
@@ -107,9 +107,10 @@ final class SegmentTimestamps {
                 : t.withLargest(indexes.times().lastTimestamp(), indexes.times().lastOffset());
     }
 
-    /** As {@link #withLargest}, but also searches the batches behind the last entry of the time index. */
-    SegmentTail searchLargest() throws IOException {
-        SegmentTail t = withLargest();
+    /** The tail that a truncation will leave, with its largest timestamp. Changes nothing. */
+    SegmentTail tailAt(long endOffset, int endPosition) throws IOException {
+        TimestampedOffset indexed = indexes.times().lastBelow(endOffset);
+        SegmentTail t = SegmentTail.opened(endOffset, endPosition).withLargest(indexed.timestampMs(), indexed.offset());
         int from = indexes.offsets().floorPosition(t.maxTimestampOffset());
         if (from >= t.endPosition()) {
             return t;
@@ -121,15 +122,11 @@ final class SegmentTimestamps {
                 : t;
     }
 
-    private @Nullable TimestampedOffset scan(long from, long timestampMs, long startOffset, int maxRecordBytes)
-            throws IOException {
-        int version = positions.truncations();
+    private @Nullable TimestampedOffset search(
+            SegmentTail t, long from, long timestampMs, long startOffset, int maxRecordBytes) throws IOException {
         try {
-            return scan(positions.tail(), from, timestampMs, startOffset, maxRecordBytes);
+            return scan(t, from, timestampMs, startOffset, maxRecordBytes);
         } catch (KafkaException e) {
-            if (positions.truncations() != version) {
-                return null; // the records were truncated meanwhile
-            }
             throw e instanceof CorruptRecordException
                     ? e
                     : new CorruptRecordException(

@@ -33,6 +33,9 @@ abstract class SparseIndex {
     /** Whether there is no room for another entry. */
     abstract boolean isFull() throws IOException;
 
+    /** The number of entries for offsets below this one. */
+    abstract int entriesBelow(long offset) throws IOException;
+
     /** What is wrong with the first entry (slot 0) or the last one (slot 1); null if nothing. */
     abstract @Nullable String flawOfEnds(ByteBuffer firstAndLast, int logSizeBytes);
 
@@ -66,6 +69,11 @@ abstract class SparseIndex {
         } catch (NoSuchFileException e) {
             return null; // an empty one is created when it is needed
         }
+    }
+
+    /** Hides the entries for {@code offset} or later ones; see {@link IndexFile#hideFrom}. */
+    final void hideFrom(long offset) throws IOException {
+        file.hideFrom(entriesBelow(offset));
     }
 
     final IndexFile file() {

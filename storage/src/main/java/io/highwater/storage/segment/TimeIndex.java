@@ -77,14 +77,23 @@ final class TimeIndex extends SparseIndex {
         file().setEntries(entries + 1);
     }
 
-    /** Drops the entries for {@code offset} or later ones. */
-    void truncateTo(long offset) throws IOException {
+    @Override
+    int entriesBelow(long offset) throws IOException {
         ByteBuffer bytes = file().bytes();
         int entries = entries();
         while (entries > 0 && offset(bytes, entries - 1) >= offset) {
             entries--;
         }
-        file().truncate(entries);
+        return entries;
+    }
+
+    /** The last entry for an offset below this one; timestamp -1 and the base offset if there is none. */
+    TimestampedOffset lastBelow(long offset) throws IOException {
+        int slot = entriesBelow(offset) - 1;
+        ByteBuffer bytes = file().bytes();
+        return slot < 0
+                ? new TimestampedOffset(RecordBatch.NO_TIMESTAMP, baseOffset(), -1)
+                : new TimestampedOffset(timestamp(bytes, slot), offset(bytes, slot), -1);
     }
 
     private static long timestamp(ByteBuffer bytes, int slot) {

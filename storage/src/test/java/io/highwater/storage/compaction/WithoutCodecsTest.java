@@ -141,7 +141,9 @@ class WithoutCodecsTest {
                 assertThat(log.log().logEndOffset()).isEqualTo(2);
                 assertThat(log.log().damage().isEmpty()).isTrue();
                 if (use.equals("search")) {
-                    assertThat(log.log().offsetForTimestamp(TestLog.NOW)).isNotNull();
+                    log.log()
+                            .inOneState(view -> assertThat(view.offsetForTimestamp(TestLog.NOW))
+                                    .isNotNull());
                 } else if (use.equals("compact")) {
                     log.roll();
                     log.clean(0, TestLog.NOW);

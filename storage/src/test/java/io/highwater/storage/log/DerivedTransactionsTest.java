@@ -208,7 +208,7 @@ class DerivedTransactionsTest {
             log.restart(() -> Files.write(file, ofKafka));
 
             log.assertWhole();
-            assertThat(log.log.tiering().abortedTransactions(0, 5))
+            assertThat(LogFixture.abortedTransactions(log.log, 0, 5))
                     .extracting(AbortedTxn::firstOffset)
                     .containsExactly(0L, 2L);
             assertThat(file).hasBinaryContent(ofKafka);
@@ -226,10 +226,10 @@ class DerivedTransactionsTest {
             assertThat(log.log.firstRefusedOffset(0, true)).isEqualTo(2);
             assertThat(log.log.firstRefusedOffset(6, true)).isEqualTo(Long.MAX_VALUE);
             log.assertMisleadsNobody();
-            assertThat(log.log.offsetForTimestamp(LogFixture.NOW + 1))
+            assertThat(LogFixture.offsetForTimestamp(log.log, LogFixture.NOW + 1))
                     .extracting(TimestampedOffset::offset)
                     .isEqualTo(1L);
-            assertThatThrownBy(() -> log.log.offsetForTimestamp(LogFixture.NOW + 4))
+            assertThatThrownBy(() -> LogFixture.offsetForTimestamp(log.log, LogFixture.NOW + 4))
                     .isInstanceOf(DamagedReadException.class);
         }
     }

@@ -147,7 +147,8 @@ class DiskFailureTest {
         PartitionLog reopened = fixture.openClean();
 
         assertThatThrownBy(() -> reopened.read(1, 1_000, 3, true)).isInstanceOf(DamagedReadException.class);
-        assertThatThrownBy(() -> reopened.offsetForTimestamp(NOW + 1)).isInstanceOf(DamagedReadException.class);
+        assertThatThrownBy(() -> LogFixture.offsetForTimestamp(reopened, NOW + 1))
+                .isInstanceOf(DamagedReadException.class);
         assertThat(LogFixture.readAll(reopened, 2)).containsExactly("2=c");
         reopened.close();
     }

@@ -271,11 +271,13 @@ class FindingDamageTest {
     void aFollowerCopiesAGapOnlyIfTheLeaderInsists() {
         FetchedRecords withGap = FetchedRecords.of(LogFixture.placed(90, 4, "a"), 4);
 
-        assertThat(damaged.log.doubt(FetchedRecords.of(LogFixture.placed(END, 4, "a"), 4), 200, 0))
+        assertThat(damaged.log.checkOffsetGaps(FetchedRecords.of(LogFixture.placed(END, 4, "a"), 4), 200, 0))
                 .isNull();
-        assertThat(damaged.log.doubt(withGap, 200, 0)).isNotNull();
-        assertThat(damaged.log.doubt(withGap, 200, FetchedGaps.DOUBT_MS - 1)).isNotNull();
-        assertThat(damaged.log.doubt(withGap, 200, FetchedGaps.DOUBT_MS)).isNull();
+        assertThat(damaged.log.checkOffsetGaps(withGap, 200, 0)).isNotNull();
+        assertThat(damaged.log.checkOffsetGaps(withGap, 200, FetchedGaps.DOUBT_MS - 1))
+                .isNotNull();
+        assertThat(damaged.log.checkOffsetGaps(withGap, 200, FetchedGaps.DOUBT_MS))
+                .isNull();
         assertThat(damaged.log.damage().gapsBelow()).isEqualTo(200);
     }
 

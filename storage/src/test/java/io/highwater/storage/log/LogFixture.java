@@ -1,8 +1,10 @@
 package io.highwater.storage.log;
 
 import io.highwater.storage.producer.VerificationGuards;
+import io.highwater.storage.segment.AbortedTxn;
 import io.highwater.storage.segment.LogSlice;
 import io.highwater.storage.segment.OpenSegments;
+import io.highwater.storage.segment.TimestampedOffset;
 import io.highwater.storage.validation.BatchValidator;
 import io.highwater.storage.validation.ValidationBudget;
 import java.io.IOException;
@@ -223,5 +225,17 @@ final class LogFixture implements BackgroundTasks {
         if (checkpointFailure != null) {
             throw checkpointFailure;
         }
+    }
+
+    static TimestampedOffset offsetForTimestamp(SharedLog log, long timestampMs) throws IOException {
+        return log.inOneState(view -> view.offsetForTimestamp(timestampMs));
+    }
+
+    static TimestampedOffset offsetOfMaxTimestamp(SharedLog log) throws IOException {
+        return log.inOneState(LogView::offsetOfMaxTimestamp);
+    }
+
+    static List<AbortedTxn> abortedTransactions(SharedLog log, long from, long to) throws IOException {
+        return log.inOneState(view -> view.abortedTransactions(from, to));
     }
 }

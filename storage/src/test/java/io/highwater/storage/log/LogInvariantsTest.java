@@ -31,12 +31,12 @@ class LogInvariantsTest {
     static Stream<Mistake> mistakes() {
         return Stream.of(
                 new Mistake("the active segment does not end the log", log -> log.writer.publish(7)),
-                new Mistake("starts behind its local records", log -> log.state.logStartOffset = 1),
-                new Mistake("starts behind its end", log -> log.state.localStartOffset = 7),
+                new Mistake("beyond the local start: 1 > 0", log -> log.state.start = new LogState.Start(1, 0)),
+                new Mistake("beyond the log end: 7 > 6", log -> log.state.start = new LogState.Start(0, 7)),
                 new Mistake("the recovery point", log -> log.state.flushed(7, log.state.truncations(), NOW)),
-                new Mistake("a leader epoch begins", log -> log.state.epochs.assign(1, 7)),
+                new Mistake("the start of a leader epoch", log -> log.state.epochs.assign(1, 7)),
                 new Mistake("the producers lack", log -> log.state.producers.advanceEndOffset(5)),
-                new Mistake("a transaction begins", log -> log.state.producers.appended(transactionAt(6))),
+                new Mistake("the start of a transaction", log -> log.state.producers.appended(transactionAt(6))),
                 new Mistake("no segment has", log -> log.state.segments.removeAll(List.of(log.state.segments.first()))),
                 new Mistake("out of order", log -> {
                     List<Segment> all = log.state.segments.all();

@@ -44,7 +44,7 @@ class LogReaderTest {
                 ProducerStates.open(directory, 1_000),
                 new LoadedLog(segments, startWhenTheReadBegan, 9, 9, KnownDamage.open(directory, List.of()), false));
 
-        assertThat(new LogReader(state).read(3, 1_000, 9, true, false)).isNull();
+        assertThat(new PartitionLog(state).read(3, 1_000, 9, true)).isNull();
 
         segments.active().close();
     }

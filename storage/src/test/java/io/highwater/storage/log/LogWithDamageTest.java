@@ -141,7 +141,7 @@ class LogWithDamageTest {
         damaged.fixture.with("cleanup.policy", policy);
         damaged.restart(() -> damaged.cut(20, batches * BATCH_BYTES));
 
-        damaged.log.offsetForTimestamp(Long.MAX_VALUE);
+        LogFixture.offsetForTimestamp(damaged.log, Long.MAX_VALUE);
 
         assertThat(damaged.scrub()).containsExactly("RECORDS " + (20 + 2 * batches) + "-40");
     }
@@ -220,8 +220,11 @@ class LogWithDamageTest {
         damaged.flip(24, 8, 1);
         damaged.scrub();
 
-        assertThat(damaged.log.offsetForTimestamp(NOW + 11)).isEqualTo(new TimestampedOffset(NOW + 11, 22, 2));
-        assertThatThrownBy(() -> damaged.log.offsetForTimestamp(NOW + 12)).isInstanceOf(DamagedReadException.class);
-        assertThat(damaged.log.offsetForTimestamp(NOW + 14)).isEqualTo(new TimestampedOffset(NOW + 14, 28, 2));
+        assertThat(LogFixture.offsetForTimestamp(damaged.log, NOW + 11))
+                .isEqualTo(new TimestampedOffset(NOW + 11, 22, 2));
+        assertThatThrownBy(() -> LogFixture.offsetForTimestamp(damaged.log, NOW + 12))
+                .isInstanceOf(DamagedReadException.class);
+        assertThat(LogFixture.offsetForTimestamp(damaged.log, NOW + 14))
+                .isEqualTo(new TimestampedOffset(NOW + 14, 28, 2));
     }
 }

@@ -76,7 +76,7 @@ class PartitionLogTransactionsTest {
         PartitionLog recovered = fixture.openAfterCrash(0);
 
         assertThat(recovered.localStartOffset()).isEqualTo(2);
-        assertThat(recovered.tiering().abortedTransactions(0, 2))
+        assertThat(LogFixture.abortedTransactions(recovered, 0, 2))
                 .extracting(AbortedTxn::firstOffset)
                 .containsExactly(1L);
         recovered.close();
@@ -163,7 +163,7 @@ class PartitionLogTransactionsTest {
 
     private List<AbortedTxn> aborted(PartitionLog log) throws IOException {
         LogSlice slice = Objects.requireNonNull(log.read(0, 10_000, log.logEndOffset(), true));
-        List<AbortedTxn> found = log.abortedTransactions(slice);
+        List<AbortedTxn> found = log.inOneState(view -> view.abortedTransactions(slice));
         slice.release();
         return found;
     }

@@ -221,7 +221,7 @@ class RandomLogTest {
                 .as("%s, from %d below %d", when, from, bound)
                 .isEqualTo(model.read(from, bound));
         long timestampMs = clockMs - random.nextInt(60_000);
-        TimestampedOffset found = log.offsetForTimestamp(timestampMs);
+        TimestampedOffset found = LogFixture.offsetForTimestamp(log, timestampMs);
         assertThat(found == null ? -1 : found.offset())
                 .as("%s, at %d", when, timestampMs)
                 .isEqualTo(model.offsetForTimestamp(timestampMs));

@@ -192,7 +192,7 @@ class RollAndRetentionTest {
         assertThat(reopened.logStartOffset()).isEqualTo(1);
         assertThat(LogFixture.readAll(reopened, 1)).containsExactly("1=b", "2=c");
         assertThat(reopened.earliest().offset()).isEqualTo(1);
-        assertThat(reopened.offsetForTimestamp(0)).matches(found -> found.offset() == 1);
+        assertThat(LogFixture.offsetForTimestamp(reopened, 0)).matches(found -> found.offset() == 1);
         reopened.close();
     }
 
@@ -204,9 +204,10 @@ class RollAndRetentionTest {
         Rolls.roll(log, NOW);
         fixture.append(log, 2, NOW + 200, "d");
 
-        assertThat(log.offsetForTimestamp(NOW + 1)).matches(found -> found.offset() == 1 && found.leaderEpoch() == 1);
-        assertThat(log.offsetForTimestamp(NOW + 501)).isNull();
-        assertThat(log.offsetOfMaxTimestamp())
+        assertThat(LogFixture.offsetForTimestamp(log, NOW + 1))
+                .matches(found -> found.offset() == 1 && found.leaderEpoch() == 1);
+        assertThat(LogFixture.offsetForTimestamp(log, NOW + 501)).isNull();
+        assertThat(LogFixture.offsetOfMaxTimestamp(log))
                 .matches(found -> found.offset() == 1 && found.timestampMs() == NOW + 500);
         assertThat(log.logEndOffset()).isEqualTo(4);
         log.close();

@@ -203,7 +203,8 @@ final class TransactionalLog implements RepairableLog, BatchSource, AutoCloseabl
                         .iterator()
                         .next();
                 assertThat(batch.baseOffset()).isEqualTo(offset);
-                boolean isAborted = log.abortedTransactions(slice).stream()
+                LogSlice read = slice;
+                boolean isAborted = log.inOneState(view -> view.abortedTransactions(read)).stream()
                         .anyMatch(txn ->
                                 txn.producerId() == batch.producerId() && txn.firstOffset() <= batch.baseOffset());
                 if (!batch.isControlBatch() && !isAborted) {

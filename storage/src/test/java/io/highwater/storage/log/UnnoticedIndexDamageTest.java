@@ -159,8 +159,9 @@ class UnnoticedIndexDamageTest {
     private static List<String> answers(PartitionLog log) throws IOException {
         List<String> answers = new ArrayList<>();
         for (long offset = 0; offset < log.logEndOffset(); offset++) {
+            long timeMs = NOW + offset / 4;
             answers.add(committed(log, offset, 1) + " " + committed(log, offset, 100_000) + " "
-                    + log.offsetForTimestamp(NOW + offset / 4));
+                    + LogFixture.offsetForTimestamp(log, timeMs));
         }
         return answers;
     }
@@ -169,7 +170,7 @@ class UnnoticedIndexDamageTest {
     private static List<Long> committed(PartitionLog log, long offset, int maxBytes) throws IOException {
         LogSlice slice = Objects.requireNonNull(log.read(offset, maxBytes, log.logEndOffset(), true));
         try {
-            List<AbortedTxn> ahead = new ArrayList<>(log.abortedTransactions(slice));
+            List<AbortedTxn> ahead = new ArrayList<>(log.inOneState(view -> view.abortedTransactions(slice)));
             Set<Long> aborting = new HashSet<>();
             List<Long> taken = new ArrayList<>();
             for (RecordBatch batch : MemoryRecords.readableRecords(slice.view()).batches()) {

@@ -145,6 +145,7 @@ class ProducerStatesTest {
         append(transactional(0, 0, 2));
         append(batch(PRODUCER + 1, 0, 0, 1, true));
         long nowMs = 5 * DAY_MS; // the records are far older
+        states.onActive(PRODUCER, nowMs);
 
         assertThat(states.oldestTransaction(nowMs)).isEqualTo(new OpenTransaction(PRODUCER, 0, 0, 0));
         assertThat(states.oldestTransaction(nowMs + 60)).isEqualTo(new OpenTransaction(PRODUCER, 0, 0, 60));

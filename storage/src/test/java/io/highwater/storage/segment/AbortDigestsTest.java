@@ -39,7 +39,8 @@ class AbortDigestsTest {
             assertThat(from(index, offset))
                     .isEqualTo(all().filter(txn -> txn.lastOffset() >= offset).toList());
 
-            index.truncateTo(offset);
+            index.hideFrom(offset);
+            index.eraseHidden();
             assertThat(from(index, 0))
                     .isEqualTo(all().filter(txn -> txn.lastOffset() < offset).toList());
             for (AbortedTxn txn :
@@ -62,7 +63,8 @@ class AbortDigestsTest {
                 bytes[changed * AbortedTxnIndex.ENTRY_SIZE + 5] ^= 1;
                 Files.write(index.path(), bytes);
 
-                index.truncateTo(BASE + relative);
+                index.hideFrom(BASE + relative);
+                index.eraseHidden();
 
                 if (2 * changed + 1 < relative) {
                     assertThat(index.hasChanged()).isTrue();

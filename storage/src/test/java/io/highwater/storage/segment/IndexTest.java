@@ -127,8 +127,10 @@ class IndexTest {
             times.maybeAppend(i, BASE + 10L * i, false);
         }
 
-        offsets.truncateTo(BASE + 30);
-        times.truncateTo(BASE + 31);
+        offsets.hideFrom(BASE + 30);
+        offsets.file().eraseHidden();
+        times.hideFrom(BASE + 31);
+        times.file().eraseHidden();
 
         assertThat(offsets.lastOffset()).isEqualTo(BASE + 20);
         assertThat(times.lastOffset()).isEqualTo(BASE + 30);
@@ -174,7 +176,8 @@ class IndexTest {
         assertThat(collected(index, 11, 26, true)).containsExactly(second, third);
         assertThat(collected(index, 11, 25, true)).containsExactly(second);
         assertThat(collected(index, 31, 40, false)).isEmpty();
-        index.truncateTo(20);
+        index.hideFrom(20);
+        index.eraseHidden();
         assertThat(collected(index, 0, 40, false)).containsExactly(first);
         assertThat(Files.size(index.path())).isEqualTo(34);
         index.close();

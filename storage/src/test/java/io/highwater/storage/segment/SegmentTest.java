@@ -28,7 +28,7 @@ class SegmentTest {
         append(segment, 1);
         SegmentLease first = Objects.requireNonNull(segment.lease());
         SegmentLease last = Objects.requireNonNull(segment.lease());
-        segment.truncateAt(sizeOfOne, 1, 0);
+        segment.truncateAt(sizeOfOne, 1, 0, () -> {});
 
         first.close();
         long whileOneReads = Files.size(segment.path());
@@ -36,7 +36,7 @@ class SegmentTest {
 
         assertThat(whileOneReads).isEqualTo(2L * sizeOfOne);
         assertThat(Files.size(segment.path())).isEqualTo(sizeOfOne);
-        assertThat(segment.hasZeros()).isFalse();
+        assertThat(segment.condition().hasZeros()).isFalse();
         segment.discard();
     }
 

@@ -1,5 +1,6 @@
 package io.highwater.tiering.read;
 
+import io.highwater.storage.log.SharedLog;
 import io.highwater.storage.segment.AbortedTxn;
 import io.highwater.storage.segment.BatchHeader;
 import io.highwater.storage.segment.TimestampedOffset;
@@ -218,14 +219,14 @@ public final class RemoteReader {
             }
         }
         long remoteEnd = log.remote().endFrom(start);
-        for (AbortedTxn txn : log.local().tiering().abortedTransactions(start, end)) {
-            if (txn.lastOffset() >= remoteEnd && !found.contains(txn)) {
-                found.add(txn);
+        SharedLog local = log.local();
+        List<AbortedTxn> ofLocalMarkers = local.inOneState(view -> {
+            if (view.localStartOffset() > remoteEnd || local.lastStableOffset(end) < end) {
+                throw new NotReadyException(remoteEnd); // a marker may have left the disk, or was truncated
             }
-        }
-        if (log.local().localStartOffset() > remoteEnd) {
-            throw new NotReadyException(remoteEnd); // a marker may have been in a segment that has left the disk
-        }
+            return view.abortedTransactions(start, end);
+        });
+        ofLocalMarkers.stream().filter(txn -> txn.lastOffset() >= remoteEnd).forEach(found::add);
         found.sort(Comparator.comparingLong(AbortedTxn::lastOffset));
         return new Aborts(found);
     }

@@ -180,8 +180,7 @@ final class SharePartitionRead {
     private void take(AcquireRequest wanted, FetchOutcome outcome, boolean plaintext) throws IOException {
         LogSlice slice = outcome.slice();
         ByteBuffer view = slice.view();
-        // The records can be newer than the watermark in the outcome.
-        SliceBatches batches = new SliceBatches(view, shared.partition().highWatermark(), outcome.aborted());
+        SliceBatches batches = new SliceBatches(view, outcome.highWatermark(), outcome.aborted());
         List<AcquiredRange> taken = shared.acquire(wanted, fetchOffset, batches, settings.limits());
         if (taken.isEmpty()) {
             long before = fetchOffset;

@@ -103,7 +103,7 @@ public final class Recoveries {
     public boolean onFailed(PartitionView view, ReplicaRecovery.Failure failure) {
         RecoveringReplica replica = replicaOf(idOf(view));
         ReplicaMetadata metadata = host.describe(view);
-        List<RecoveryAction> wanted = replica.ask(machine -> machine.onFailed(failure, metadata));
+        List<RecoveryAction> wanted = replica.decide(machine -> machine.onFailed(failure, metadata));
         wanted.forEach(action -> actions.perform(action, replica, view));
         return !wanted.isEmpty();
     }

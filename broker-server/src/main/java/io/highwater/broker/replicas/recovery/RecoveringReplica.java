@@ -2,7 +2,9 @@ package io.highwater.broker.replicas.recovery;
 
 import io.highwater.broker.partition.Partition;
 import io.highwater.replication.Membership;
+import io.highwater.replication.recovery.RecoveryAction;
 import io.highwater.replication.recovery.ReplicaRecovery;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.kafka.common.TopicIdPartition;
@@ -42,7 +44,12 @@ final class RecoveringReplica {
         }
     }
 
-    /** Any thread. */
+    /** An event that the machine answers with what to do. Any thread. */
+    synchronized List<RecoveryAction> decide(Function<ReplicaRecovery, List<RecoveryAction>> event) {
+        return event.apply(machine);
+    }
+
+    /** Changes nothing. Any thread. */
     synchronized <T> T ask(Function<ReplicaRecovery, T> question) {
         return question.apply(machine);
     }

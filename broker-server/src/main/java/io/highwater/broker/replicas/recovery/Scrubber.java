@@ -9,7 +9,6 @@ import io.highwater.storage.damage.Damage;
 import io.highwater.storage.damage.DamageWatcher;
 import io.highwater.storage.damage.SegmentReader;
 import io.highwater.storage.log.BackgroundTasks;
-import io.highwater.storage.segment.LogSlice;
 import io.vertx.core.Context;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -249,12 +248,7 @@ public final class Scrubber implements RoleListener, AutoCloseable {
         /** A checked read reports the bad bytes that it meets. */
         @Override
         public void onReadRepeated(long offset) {
-            suspect(offset, false, () -> {
-                LogSlice slice = partition.log().readChecked(offset, REPEATED_BYTES);
-                if (slice != null) {
-                    slice.release();
-                }
-            });
+            suspect(offset, false, () -> partition.log().inOneState(view -> view.readChecked(offset, REPEATED_BYTES)));
         }
 
         @Override

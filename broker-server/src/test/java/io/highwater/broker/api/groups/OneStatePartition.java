@@ -49,7 +49,7 @@ public final class OneStatePartition implements StateTopic {
     }
 
     @Override
-    public synchronized void listen(int partition, CommitListener listener) {
+    public synchronized void listen(int partition, int leaderEpoch, CommitListener listener) {
         listeners.add(listener);
         listener.onCommitted(partition, endOffset);
     }

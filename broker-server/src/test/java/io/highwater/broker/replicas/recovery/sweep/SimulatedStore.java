@@ -128,7 +128,8 @@ final class SimulatedStore {
 
     /** The aborted transactions that may have records in a remote range. */
     List<AbortedTxn> aborted(Partition partition, long from, long to) throws IOException {
-        List<AbortedTxn> found = new ArrayList<>(partition.log().tiering().abortedTransactions(from, to));
+        List<AbortedTxn> found =
+                new ArrayList<>(partition.log().inOneState(view -> view.abortedTransactions(from, to)));
         refresh(partition).withAbortsFrom(from).forEach(span -> found.addAll(copies.get(span.segment()).aborted));
         found.removeIf(txn -> txn.lastOffset() < from);
         return found;
