@@ -59,16 +59,23 @@ public final class DelayedFetch extends Deadlines.Deadline {
 
     /** Counts the bytes that {@code partition} has from {@code fetchOffset} on, at most {@code maxBytes}. */
     public void watch(Partition partition, long fetchOffset, Isolation isolation, int maxBytes) {
-        watch(partition, fetchOffset, isolation, maxBytes, Long.MAX_VALUE);
+        watch(partition, partition.role(), fetchOffset, isolation, maxBytes, Long.MAX_VALUE);
     }
 
     /**
      * The same for a follower that knows {@code knownHighWatermark}. A higher one is sent very soon, if the follower
      * has the records below it.
+     *
+     * @param role of the partition before the read; any other ends the wait
      */
     public void watch(
-            Partition partition, long fetchOffset, Isolation isolation, int maxBytes, long knownHighWatermark) {
-        watched[count++] = new Watched(partition, fetchOffset, isolation, maxBytes, knownHighWatermark);
+            Partition partition,
+            RoleView role,
+            long fetchOffset,
+            Isolation isolation,
+            int maxBytes,
+            long knownHighWatermark) {
+        watched[count++] = new Watched(partition, role, fetchOffset, isolation, maxBytes, knownHighWatermark);
     }
 
     /** Before {@link #park}: consumers may read from this follower. */
@@ -83,8 +90,11 @@ public final class DelayedFetch extends Deadlines.Deadline {
         for (int i = 0; i < count; i++) {
             watched[i].partition.delayedFetches().add(watched[i]);
         }
-        // Records that were appended after the read, and before this fetch was added, have not woken it.
+        // Records and roles that came after the read, and before this fetch was added, have not woken it.
         for (int i = 0; i < count && !done.get(); i++) {
+            if (watched[i].hasNewRole()) {
+                wake();
+            }
             watched[i].check();
         }
         if (done.get()) {
@@ -134,6 +144,7 @@ public final class DelayedFetch extends Deadlines.Deadline {
     /** One of its partitions. The links belong to the {@link DelayedFetches} of that partition. */
     final class Watched {
         private final Partition partition;
+        private final RoleView role;
         private final long fetchOffset;
         private final Isolation isolation;
         private final int maxBytes;
@@ -148,12 +159,24 @@ public final class DelayedFetch extends Deadlines.Deadline {
 
         boolean linked;
 
-        Watched(Partition partition, long fetchOffset, Isolation isolation, int maxBytes, long knownHighWatermark) {
+        Watched(
+                Partition partition,
+                RoleView role,
+                long fetchOffset,
+                Isolation isolation,
+                int maxBytes,
+                long knownHighWatermark) {
             this.partition = partition;
+            this.role = role;
             this.fetchOffset = fetchOffset;
             this.isolation = isolation;
             this.maxBytes = maxBytes;
             this.knownHighWatermark = knownHighWatermark;
+        }
+
+        boolean hasNewRole() {
+            RoleView now = partition.role();
+            return now.leaderEpoch() != role.leaderEpoch() || now.leaderId() != role.leaderId();
         }
 
         boolean hasNewWatermark() {
@@ -171,12 +194,14 @@ public final class DelayedFetch extends Deadlines.Deadline {
             answer(false);
         }
 
+        /** The count never falls, because of two threads the one with the older measurement may store it last. */
         private void measure() {
             int bytes = partition.reads().availableBytes(fetchOffset, isolation, maxBytes, minBytes <= 1);
-            if (bytes != countedBytes) {
+            if (bytes > countedBytes) {
                 synchronized (this) {
-                    availableBytes.addAndGet(bytes - (long) countedBytes);
-                    countedBytes = bytes;
+                    int more = Math.max(0, bytes - countedBytes);
+                    availableBytes.addAndGet(more);
+                    countedBytes += more;
                 }
             }
         }

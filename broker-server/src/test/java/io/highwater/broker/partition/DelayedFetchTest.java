@@ -56,6 +56,18 @@ class DelayedFetchTest {
     }
 
     @Test
+    void doesNotWaitIfTheRoleHasChangedSinceItsRead() {
+        Partition partition = room.withFollower(Map.of());
+        DelayedFetch fetch = new DelayedFetch(1, 1, room.clock, expired -> ready.incrementAndGet());
+        fetch.watch(partition, 0, Isolation.HIGH_WATERMARK, 1 << 20);
+        partition.follow(2, 1, 1);
+
+        fetch.park(500);
+
+        assertThat(ready).hasValue(1);
+    }
+
+    @Test
     void wakesOnceWhenItsTimeIsOver() {
         Partition partition = room.alone();
         park(partition, 0, Isolation.HIGH_WATERMARK, 1);
@@ -112,7 +124,7 @@ class DelayedFetchTest {
         Partition partition = room.withFollower(Map.of());
         produce(partition);
         DelayedFetch fetch = new DelayedFetch(1, 1, room.clock, expired -> ready.incrementAndGet());
-        fetch.watch(partition, 1, Isolation.LOG_END, 1 << 20, 0);
+        fetch.watch(partition, partition.role(), 1, Isolation.LOG_END, 1 << 20, 0);
         if (hasReaders) {
             fetch.hurryWatermarks();
         }

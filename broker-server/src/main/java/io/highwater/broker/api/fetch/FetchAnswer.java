@@ -11,7 +11,6 @@ import io.highwater.wire.frame.DamageEndField;
 import io.highwater.wire.frame.LeasedRecords;
 import java.io.IOException;
 import java.util.List;
-import java.util.Objects;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
@@ -27,8 +26,8 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates the response from what was read. It takes over the slices in {@code outcomes}, and sets their entries to
- * null. If an exception is thrown, those slices are released, and the others still belong to the caller.
+ * Creates the response from what was read. It takes over the records of the partitions, one by one.
+ * If an exception is thrown, those are released, and the others still belong to the caller.
  */
 final class FetchAnswer {
     private static final int STORAGE_ERROR_FROM = 6;
@@ -36,21 +35,15 @@ final class FetchAnswer {
 
     private final ApiRequest request;
     private final ClusterImage image;
-    private final List<RequestedPartition> wanted;
-    private final @Nullable FetchOutcome[] outcomes;
+    private final List<PartitionFetch> partitions;
     private final boolean plaintext;
     private final FetchResponseData response = new FetchResponseData();
     private @Nullable FetchableTopicResponse lastTopic;
 
-    FetchAnswer(
-            ApiRequest request,
-            ClusterImage image,
-            List<RequestedPartition> wanted,
-            @Nullable FetchOutcome[] outcomes) {
+    FetchAnswer(ApiRequest request, ClusterImage image, List<PartitionFetch> partitions) {
         this.request = request;
         this.image = image;
-        this.wanted = wanted;
-        this.outcomes = outcomes;
+        this.partitions = partitions;
         SecurityProtocol protocol = request.caller().securityProtocol();
         this.plaintext = protocol == SecurityProtocol.PLAINTEXT || protocol == SecurityProtocol.SASL_PLAINTEXT;
     }
@@ -68,11 +61,10 @@ final class FetchAnswer {
     private FetchResponseData build(@Nullable FetchSession session, boolean all) {
         PartitionData taken = null;
         try {
-            for (int i = 0; i < outcomes.length; i++) {
-                RequestedPartition of = wanted.get(i);
-                FetchOutcome outcome = Objects.requireNonNull(outcomes[i]);
-                taken = data(of, outcome);
-                outcomes[i] = null;
+            for (PartitionFetch one : partitions) {
+                RequestedPartition of = one.wanted();
+                taken = data(of, one.outcome());
+                one.onTaken();
                 boolean isNews = session == null || session.tell(of, taken);
                 if (all || isNews) {
                     add(of, taken);

@@ -72,7 +72,7 @@ public final class FetchHandler implements ApiHandler<FetchRequestData> {
         boolean wantsSession = metadata.epoch() != FetchMetadata.FINAL_EPOCH;
         int replicaId = FetchRequest.replicaId(body);
         boolean follower = FetchRequest.isValidBrokerId(replicaId);
-        return new FetchOperation(services, request, body, asked, answered -> {
+        return new FetchOperation(new FetchContext(services, request, body), asked, null, answered -> {
                     FetchSession session =
                             wantsSession && !asked.isEmpty() ? sessions.create(follower, byTopicId, asked) : null;
                     if (follower && session != null) {
@@ -100,7 +100,9 @@ public final class FetchHandler implements ApiHandler<FetchRequestData> {
         int size = session.size();
         if (size == 0) {
             sessions.close(session.id());
-            return new FetchOperation(services, request, body, asked, answered -> answered.all(null)).start();
+            return new FetchOperation(
+                            new FetchContext(services, request, body), asked, null, answered -> answered.all(null))
+                    .start();
         }
         UnanswerableException refusal = limit.refusal(size, 1);
         if (refusal != null) {
@@ -110,12 +112,16 @@ public final class FetchHandler implements ApiHandler<FetchRequestData> {
         sessions.touch(session);
         int replicaId = FetchRequest.replicaId(body);
         session.onFetch(replicaId, body.replicaState().replicaEpoch(), sessions.nowMs());
-        var fetch = new FetchOperation(services, request, body, session.wanted(), answered -> answered.news(session));
-        if (FetchRequest.isValidBrokerId(replicaId)) {
+        FetchContext fetch = new FetchContext(services, request, body);
+        if (fetch.isFollower()) {
             followers.watch(session, replicaId, request.client());
-            fetch.restIn(session);
         }
-        return fetch.start();
+        return new FetchOperation(
+                        fetch,
+                        session.wanted(),
+                        fetch.isFollower() ? session : null,
+                        answered -> answered.news(session))
+                .start();
     }
 
     /** If a partition is in the request several times, the last one counts. */

@@ -56,10 +56,6 @@ final class RemoteReads {
         reads.values().forEach(RemoteRead::close);
     }
 
-    boolean isWaiting() {
-        return !waiting.isEmpty();
-    }
-
     boolean isWaiting(int at) {
         return waiting.contains(at);
     }

@@ -1,0 +1,87 @@
+package io.highwater.broker.api.fetch;
+
+import io.highwater.broker.inspection.journal.MissedRead;
+import io.highwater.broker.inspection.journal.ReaderWatch;
+import io.highwater.broker.partition.FetchOutcome;
+import io.highwater.broker.partition.Partition;
+import java.util.List;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Counts a fetch in the metrics, the replication quota, and the journal of readers. Hot. */
+final class FetchCounts {
+    private FetchCounts() {}
+
+    static void onParked(FetchContext fetch, int minBytes) {
+        fetch.services().waits().fetch().parked();
+        int maxWaitMs = fetch.body().maxWaitMs();
+        if (maxWaitMs > ReaderWatch.LONG_FETCH_MS && minBytes > 1 && fetch.isConsumer()) {
+            fetch.services().traffic().readers().onLongFetch(fetch.clientId(), maxWaitMs);
+        }
+    }
+
+    static void onWoken(FetchContext fetch, boolean expired) {
+        fetch.services().waits().fetch().answered();
+        if (expired) {
+            fetch.services().waits().fetchExpired(fetch.isFollower());
+        }
+    }
+
+    static void onAnswered(FetchContext fetch, List<PartitionFetch> partitions) {
+        ReaderWatch readers = fetch.services().traffic().readers();
+        boolean isWatched = fetch.isConsumer() && readers.isActive();
+        for (PartitionFetch one : partitions) {
+            Partition partition = one.lookup().partition();
+            if (partition == null) {
+                continue;
+            }
+            long offset = one.wanted().fetchOffset();
+            if (isWatched) {
+                readers.onFetch(
+                        partition.topicPartition(),
+                        fetch.request().client().address(),
+                        fetch.clientId(),
+                        offset,
+                        !one.outcome().slice().isEmpty());
+            }
+            count(fetch, partition, offset, one.outcome());
+        }
+    }
+
+    private static void count(FetchContext fetch, Partition partition, long offset, FetchOutcome outcome) {
+        int sizeBytes = outcome.slice().sizeBytes();
+        if (outcome.error() != Errors.NONE && !outcome.isRemote()) {
+            partition.traffic().fetchFailed();
+            if (fetch.isConsumer() && outcome.error() == Errors.OFFSET_OUT_OF_RANGE) {
+                reportIfDeleted(fetch, partition, offset);
+            }
+        } else if (fetch.isConsumer()) {
+            partition.traffic().fetched(sizeBytes);
+        } else {
+            partition.traffic().replicated();
+            if (sizeBytes > 0) {
+                fetch.services()
+                        .traffic()
+                        .replicatedOut(sizeBytes, partition.assignment().isAdding(fetch.replicaId()));
+                fetch.services().throttle().record(partition.topicPartition(), fetch.replicaId(), sizeBytes);
+            }
+        }
+    }
+
+    /** A follower may have deleted what its leader still has. */
+    private static void reportIfDeleted(FetchContext fetch, Partition partition, long offset) {
+        long logStartOffset = partition.logStartOffset();
+        if (offset >= 0 && offset < logStartOffset && partition.role().leading()) {
+            fetch.services()
+                    .traffic()
+                    .missedReads()
+                    .add(new MissedRead(
+                            System.currentTimeMillis(),
+                            partition.topicPartition().topic(),
+                            partition.topicPartition().partition(),
+                            offset,
+                            logStartOffset,
+                            fetch.clientId(),
+                            fetch.request().client().address().getAddress().getHostAddress()));
+        }
+    }
+}
