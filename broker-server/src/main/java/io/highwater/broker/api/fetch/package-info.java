@@ -4,7 +4,8 @@
  * <p>Runs on the event loop of the connection, also after a wait. {@code broker.partition} reads the records, {@code
  * broker.disk} loads those that are not in memory, {@code wire.frame} writes them.
  *
- * <p>{@code ReadReplicas} chooses the replica that a consumer reads from.
+ * <p>{@code FetchDecision} lists when a fetch is answered. {@code ReadReplicas} chooses the replica that a consumer
+ * reads from.
  */
 @NullMarked
 package io.highwater.broker.api.fetch;

@@ -43,8 +43,8 @@ enum BrokenRule {
             543,
             new Edit(
                     "io.highwater.storage.log.LogLoader",
-                    "rebuild(producers, segments, logStartOffset, logEndOffset);",
-                    "if (isClean && producers.newestSnapshotOffset() == null) producers.advanceEndOffset(logEndOffset); else rebuild(producers, segments, logStartOffset, logEndOffset);")),
+                    "rebuild(producers, segments.all(), logStartOffset, logEndOffset);",
+                    "if (isClean && producers.newestSnapshotOffset() == null) producers.advanceEndOffset(logEndOffset); else rebuild(producers, segments.all(), logStartOffset, logEndOffset);")),
     A_COPY_IGNORES_THE_MINIMUM(3542, new Edit(CopyRules.class, "return isNeeded ?", "return false ?")),
     A_COPY_NEEDS_NO_VERIFIED_SOURCE(
             310,
