@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.lang.management.ManagementFactory;
+
 /** Walks the pairs of operations of all scenarios, and prints its progress. Runs in the {@link InstrumentingLoader}. */
 public final class InterleavingSweep {
     private final SweepOptions options = SweepOptions.ofSystem();

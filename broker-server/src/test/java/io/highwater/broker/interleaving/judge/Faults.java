@@ -1,5 +1,6 @@
 package io.highwater.broker.interleaving.judge;
 
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -8,7 +9,9 @@ import org.slf4j.LoggerFactory;
 public final class Faults {
     private static final Set<String> FOUND = new LinkedHashSet<>();
 
-    /** Anything that may throw. */
+    private static final Set<String> EXPECTED = new HashSet<>();
+
+/** Anything that may throw. */
     public interface Step {
         void run() throws Exception;
     }
@@ -22,8 +25,10 @@ public final class Faults {
     }
 
     public static void add(String fault) {
-        FOUND.add(fault);
-    }
+        if (EXPECTED.stream().noneMatch(fault::contains)) { FOUND.add(fault); } }
+
+/** In this run, what has that text is the product's intent. */
+public static void expect(String text) { EXPECTED.add(text); }
 
     public static void add(Throwable thrown) {
         LoggerFactory.getLogger(Faults.class).warn("A fault", thrown);
@@ -44,7 +49,7 @@ public final class Faults {
 
     public static List<String> take() {
         List<String> all = List.copyOf(FOUND);
-        FOUND.clear();
+        FOUND.clear(); EXPECTED.clear();
         return all;
     }
 }

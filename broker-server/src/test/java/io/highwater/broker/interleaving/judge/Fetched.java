@@ -70,7 +70,7 @@ if (filters) {
 
     /** A follower drops a corrupt response, and the batches of epochs beyond the one in which it has asked. */
     public void judgeAsFollower(Truth truth, int leaderEpoch) {
-        judge("a follower", truth, truth.isDeposed);
+        judge("a follower", truth, truth.mayRefuse);
         boolean hasForeign = batches.stream().map(RecordBatch::partitionLeaderEpoch).anyMatch(epoch -> epoch <= leaderEpoch && !Truth.isOwn(epoch));
         Faults.check(isCorrupt || !hasForeign, "a follower gets records that the leader of its epoch never had");
     }

@@ -40,7 +40,8 @@ private static final String CLEANER = "cleaner";
     /** Together they would need a leader that sends the deleted records again. */
     private static final String LOSS = "loss";
 
-    private static final CleanerSettings CLEANING = new CleanerSettings(4 << 10, 0.9, 4 << 10, Long.MAX_VALUE);
+    private static final String NOT_MOVED = "the log is not moved";
+private static final CleanerSettings CLEANING = new CleanerSettings(4 << 10, 0.9, 4 << 10, Long.MAX_VALUE);
 
     private static final List<Operation<SweptLog>> ALL = List.of(
             Operation.of("fetch", log -> log.readers.consume(SweptLog.SECOND_SEGMENT, READ_COMMITTED)),
@@ -82,6 +83,7 @@ Operation.after(SweptLog::shares, "share-fetch", log -> log.shares().join().fetc
 Operation.after(log -> log.shares().join().fetch(), "share-accept", log -> log.shares().firstMember().fetch(), MEMBER),
 Operation.after(log -> log.shares().join().fetch(), "share-leave", log -> log.shares().firstMember().leave(), MEMBER),
 Operation.after(SweptLog::shares, "share-all", log -> log.shares().join().fetchAll(), READER),
+Operation.of("release", log -> log.unread.remove().run(), "socket"),
 Operation.of("move", LogOperations::move, "mover"));
 
     private LogOperations() {}
@@ -91,7 +93,20 @@ Operation.of("move", LogOperations::move, "mover"));
         return Stream.of(names.split(" ")).map(name -> ALL.stream().filter(each -> each.name().equals(name)).findAny().orElseThrow()).toList();
     }
 
-    static void scrub(SweptLog log) throws IOException {
+    /** Truncates records that a response still holds, appends others, and leads again. */
+static SweptLog truncateUnderResponse(SweptLog log) {
+// Until the response is read, the log does not close cleanly, and a move gives up.
+Faults.expect("a reader still uses truncated records");
+Faults.expect(NOT_MOVED);
+log.unread.add(log.readers.replicateSlowly(SweptLog.COMMITTED_END));
+follow(log, 0);
+reelect(log);
+log.truth.isDeposed = false;
+log.other.catchUp();
+return log;
+}
+
+static void scrub(SweptLog log) throws IOException {
         LogChecks checks = log.node.partition().log().checks();
         SegmentReader reader = SegmentReader.throughCache(SegmentReader.Pace.FREE);
         long offset = 0;
@@ -119,7 +134,7 @@ Operation.of("move", LogOperations::move, "mover"));
     }
 
     private static void backUp(SweptLog log) throws IOException {
-        try (LogSnapshot snapshot = log.node.partition().snapshotCommitted(SweptLog.EPOCH)) {
+        try (LogSnapshot snapshot = log.node.partition().snapshotCommitted(log.node.leaderEpoch())) {
             if (snapshot == null) {
                 Faults.check(log.truth.mayRefuse, "the leader refuses a backup");
                 return;
@@ -239,6 +254,6 @@ private static void compact(SweptLog log, int passes) {
         Path from = log.node.partition().log().directory().getParent();
         Path to = log.directories().stream().filter(directory -> !directory.equals(from)).findAny().orElseThrow();
         Errors error = log.node.partitions.move(log.node.name, to);
-        log.judges.add(() -> Faults.check(log.node.isStopped || log.node.partition().log().directory().startsWith(to), "a move that got " + error + " has not happened"));
+        log.judges.add(() -> Faults.check(log.node.isStopped || log.node.partition().log().directory().startsWith(to), NOT_MOVED + ", with the answer " + error));
     }
 }

@@ -87,7 +87,14 @@ final class Readers {
         fetch(ofFollower(offset));
     }
 
-    void waitAsConsumer(int minBytes) {
+    /** The follower's response waits in its socket until the result is run. */
+Runnable replicateSlowly(long offset) {
+FetchRequestData request = ofFollower(offset);
+FetchResponseData response = Tasks.await(send(request));
+return () -> judge(request, response);
+}
+
+void waitAsConsumer(int minBytes) {
         park(ofConsumer(truth.replicatedEnd, IsolationLevel.READ_COMMITTED), minBytes);
     }
 
@@ -156,7 +163,8 @@ final class Readers {
     /** A fetch that finds the store not ready waits for its deadline. */
     private Fetched fetch(FetchRequestData request) {
         Future<FetchResponseData> response = send(request);
-        if (!response.isComplete() && truth.isTiered) {
+        if (!response.isComplete()) {
+Faults.check(truth.isTiered, "an offset counts as remote without tiered storage");
             node.clock.advance(WAIT_MS);
         }
         return judge(request, Tasks.await(response));

@@ -1,5 +1,8 @@
 package io.highwater.broker.interleaving.scenario;
 
+import java.util.concurrent.RejectedExecutionException;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import io.highwater.broker.interleaving.schedule.JdkSubstitutes;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.interleaving.judge.Faults;
@@ -55,6 +58,9 @@ final class SweptLog implements Fixture {
     final List<Faults.Step> judges = new ArrayList<>();
 
     boolean checksEveryRead;
+
+/** Each reads a response that still waits in a socket. */
+final Deque<Runnable> unread = new ArrayDeque<>();
 
     private final Template template;
 private final @Nullable SweptTier tier;
@@ -156,7 +162,8 @@ List<Path> directories() {
     void stop() {
         truth.mayRefuse = true;
         truth.isClosing = true;
-        node.stop();
+        Faults.expect(RejectedExecutionException.class.getName());
+node.stop();
     }
 
     @Override
@@ -170,10 +177,13 @@ List<Path> directories() {
         }
         long end = node.partition().logEndOffset();
         close();
-        Faults.check(OpenFiles.of(node.partitions).count() == 0, "a lease is never returned");
-        int state = Objects.hash(FolderCopy.of(home), end, truth.owed(0, Long.MAX_VALUE));
+        FolderCopy afterKill = FolderCopy.of(home);
+unread.forEach(Runnable::run);
+Faults.check(OpenFiles.of(node.partitions).count() == 0, "a lease is never returned");
+        int state = Objects.hash(afterKill, end, truth.owed(0, Long.MAX_VALUE));
         if (Faults.isEmpty() && !template.recovered.contains(state)) {
-            judgeRecovery(end);
+            if (!unread.isEmpty()) { afterKill.writeTo(home); }
+judgeRecovery(end);
             if (Faults.isEmpty()) {
                 template.recovered.add(state);
             }
