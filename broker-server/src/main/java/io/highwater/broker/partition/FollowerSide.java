@@ -387,8 +387,8 @@ public final class FollowerSide {
      * watermark does not vouch for the epoch of a damaged end.
      */
     public @Nullable LogExtent extent(int leaderEpoch) {
-        return lock.findInLog((producers, role) ->
-                role.follower() != null && role.published().role().leaderEpoch() == leaderEpoch
+        return lock.unlessLent(
+                role -> role.follower() != null && role.published().role().leaderEpoch() == leaderEpoch
                         ? LogExtent.of(facts, Math.min(role.published().highWatermark(), shared.readableEndOffset()))
                         : null);
     }

@@ -214,7 +214,7 @@ public final class LogCleaning implements CleanableLog {
 
     @Override
     public Map<Long, LastBatch> lastBatches() throws CleaningAbortedException {
-        Map<Long, LastBatch> batches = lock.findInLog((producers, role) -> producers.lastBatches());
+        Map<Long, LastBatch> batches = lock.findInProducers(producers -> producers.lastBatches());
         if (batches == null) {
             throw new CleaningAbortedException("the log is being truncated");
         }

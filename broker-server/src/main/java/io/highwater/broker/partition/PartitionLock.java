@@ -136,9 +136,14 @@ final class PartitionLock {
         return ask(itsRole -> isLent ? ifLent : question.apply(log.producers()));
     }
 
-    /** For what the log may not have: null, also while it is lent. */
-    <T> @Nullable T findInLog(BiFunction<ProducerQueries, ReplicaRole, @Nullable T> question) {
-        return ask(itsRole -> isLent ? null : question.apply(log.producers(), itsRole));
+    /** For what they may not have: null, also while the log is lent. */
+    <T> @Nullable T findInProducers(Function<ProducerQueries, @Nullable T> question) {
+        return unlessLent(itsRole -> question.apply(log.producers()));
+    }
+
+    /** Null while the log is lent. */
+    <T> @Nullable T unlessLent(Function<ReplicaRole, @Nullable T> question) {
+        return ask(itsRole -> isLent ? null : question.apply(itsRole));
     }
 
     /** As {@link #ask}, but null if the lock is held while {@code isHung}: its holder may wait for the disk for ever. */

@@ -51,7 +51,7 @@ public final class PartitionProducers {
     /** The open transaction that holds back the last stable offset; null if there is none. */
     public @Nullable OpenTransaction oldestTransaction() {
         long wallMs = clock.wallMs();
-        return lock.findInLog((producers, role) -> producers.oldestTransaction(wallMs));
+        return lock.findInProducers(producers -> producers.oldestTransaction(wallMs));
     }
 
     /**
@@ -83,7 +83,7 @@ public final class PartitionProducers {
 
     /** One of the {@link #openTransactions}, or null. */
     public @Nullable ActiveProducer openTransaction(long producerId) {
-        return mayTellTransactions() ? lock.findInLog((producers, role) -> producers.inTransaction(producerId)) : null;
+        return mayTellTransactions() ? lock.findInProducers(producers -> producers.inTransaction(producerId)) : null;
     }
 
     /** For one of the {@link #openTransactions}; see {@link io.highwater.storage.producer.ProducerStates#condemn}. */

@@ -25,8 +25,8 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads from a partition, without its lock. Each takes its role, bounds, records and aborted transactions inside one
- * {@link LogView}. The role is checked after the bounds are taken, so a deposed leader does not answer with a follower's.
+ * Reads from a partition, without its lock. Each takes its bounds, records and aborted transactions inside one
+ * {@link LogView}. The role is checked before and after the bounds are taken, so no follower's pass for a leader's.
  * Any thread. Hot: {@link #fetch}, {@link #availableBytes}.
  */
 public final class PartitionReads {
@@ -48,6 +48,10 @@ public final class PartitionReads {
 
     /** See {@link Partition#fetch}. */
     FetchOutcome fetch(FetchSpec spec) {
+        Errors error = state.mayRead(spec.currentLeaderEpoch(), spec.leaderOnly());
+        if (error != Errors.NONE) {
+            return FetchOutcome.refused(error);
+        }
         try {
             return log.inOneState(view -> fetch(view, spec));
         } catch (IOException | KafkaStorageException e) {
@@ -228,6 +232,10 @@ public final class PartitionReads {
      * @param isolation what the reader may see; LOG_END for a replica
      */
     public OffsetOutcome offsetFor(long timestamp, int currentLeaderEpoch, Isolation isolation, boolean leaderOnly) {
+        Errors before = state.mayRead(currentLeaderEpoch, leaderOnly);
+        if (before != Errors.NONE) {
+            return OffsetOutcome.refused(before);
+        }
         try {
             return log.inOneState(view -> {
                 ReadBounds bounds = ReadBounds.of(view, state);
@@ -290,13 +298,15 @@ public final class PartitionReads {
 
     /** Where the records of {@code leaderEpoch} end: offset and epoch -1 if that is not known. Leaders only. */
     public OffsetOutcome endOffsetForEpoch(int currentLeaderEpoch, int leaderEpoch) {
-        return log.inOneState(view -> {
-            EpochEnd end = new LogFacts(view).endOffsetFor(leaderEpoch);
-            Errors error = state.mayRead(currentLeaderEpoch, true);
-            return error != Errors.NONE
-                    ? OffsetOutcome.refused(error)
-                    : new OffsetOutcome(Errors.NONE, end.offset(), -1, end.epoch());
-        });
+        RoleView role = state.role();
+        EpochEnd end = new LogFacts(log).endOffsetFor(leaderEpoch);
+        Errors error = state.mayRead(role, currentLeaderEpoch, true);
+        if (error == Errors.NONE) {
+            error = state.mayRead(role.leaderEpoch(), true); // it has led throughout
+        }
+        return error != Errors.NONE
+                ? OffsetOutcome.refused(error)
+                : new OffsetOutcome(Errors.NONE, end.offset(), -1, end.epoch());
     }
 
     /**
@@ -307,9 +317,9 @@ public final class PartitionReads {
      * @throws org.apache.kafka.common.errors.ApiException if not leader, offline, or the offset is outside the log
      */
     public MemoryRecords readToLoad(long offset, int maxBytes) {
+        state.mayRead(-1, true).maybeThrow();
         try {
             return log.inOneState(view -> {
-                state.mayRead(-1, true).maybeThrow();
                 LogSlice slice = view.readChecked(offset, maxBytes);
                 if (slice == null) {
                     throw Errors.OFFSET_OUT_OF_RANGE.exception();

@@ -84,7 +84,7 @@ public final class LogChecks {
     @Nullable
     String correctEpochs() {
         WrongEpochs wrong = wrongEpochs.getAndSet(null);
-        if (wrong == null || wrong.truncations != state.truncations() || state.whyUnusable() != null) {
+        if (wrong == null || wrong.truncations != state.truncationVersion() || state.whyUnusable() != null) {
             return null;
         }
         List<LeaderEpoch> before = state.epochs.entries();
@@ -144,7 +144,7 @@ public final class LogChecks {
     }
 
     private boolean tryToCheck(long offset, SegmentReader reader) throws IOException {
-        int truncations = state.truncations();
+        int truncations = state.truncationVersion();
         boolean wasTruncating = truncating;
         SegmentCondition segment = state.segments.conditionAt(offset);
         if (segment == null || state.whyUnusable() != null) {
@@ -195,7 +195,7 @@ public final class LogChecks {
         List<SegmentCondition> all = state.segments.conditions();
         List<Long> bases = all.stream().map(SegmentCondition::baseOffset).toList();
         int at = bases.indexOf(segment.baseOffset());
-        if (at < 0 || !segment.isSame(all.get(at)) || truncations != state.truncations()) {
+        if (at < 0 || !segment.isSame(all.get(at)) || truncations != state.truncationVersion()) {
             return;
         }
         EpochRuns around = EpochRuns.around(bases, at, history, base -> {
@@ -230,7 +230,7 @@ public final class LogChecks {
 
     private synchronized List<Damage> add(SegmentCondition segment, int truncations, SegmentCheck.Result result) {
         if (truncating
-                || truncations != state.truncations()
+                || truncations != state.truncationVersion()
                 || state.whyUnusable() != null
                 || !segment.isSame(state.segments.conditionAt(segment.baseOffset()))) {
             return List.of();

@@ -29,7 +29,7 @@ public final class LogCompaction implements AutoCloseable {
     LogCompaction(LogState state, LogView view, SegmentsToDelete segmentsToDelete) {
         this.state = state;
         this.segmentsToDelete = segmentsToDelete;
-        this.truncations = state.truncations();
+        this.truncations = state.truncationVersion();
         this.stableOffset = Math.min(view.logEndOffset(), state.producers.firstUnstableOffset());
         this.leases = view.keepSegments(0, Long.MAX_VALUE).all();
     }
@@ -62,7 +62,7 @@ public final class LogCompaction implements AutoCloseable {
 
     /** Whether the log was truncated since the snapshot: the batches in its segments may have been overwritten. */
     public boolean isOutdated() {
-        return state.truncations() != truncations || state.whyUnusable() != null;
+        return state.truncationVersion() != truncations || state.whyUnusable() != null;
     }
 
     /** The aborted transactions with records or a marker from {@code from} (inclusive) to {@code to} (exclusive). */

@@ -29,7 +29,7 @@ public final class LogCorrection implements AutoCloseable {
 
     LogCorrection(LogState state) {
         this.state = state;
-        this.truncations = state.truncations();
+        this.truncations = state.truncationVersion();
     }
 
     /** Lasts until {@link #close}. */
@@ -103,7 +103,7 @@ public final class LogCorrection implements AutoCloseable {
     /** Adds epochs that were lost with their batches. Returns false if the log has been truncated meanwhile. */
     public boolean restoreEpochs(PartitionLog owned, List<LeaderEpoch> lost) {
         assert owned.state == state;
-        if (truncations != state.truncations()) {
+        if (truncations != state.truncationVersion()) {
             return false;
         }
         List<LeaderEpoch> all = new ArrayList<>(state.epochs.entries());

@@ -40,7 +40,7 @@ final class LogFlush {
     /** See {@link SharedLog#sync}. */
     boolean sync() throws IOException {
         while (true) {
-            int truncations = state.truncations();
+            int truncations = state.truncationVersion();
             long offset = state.logEndOffset;
             long from = state.syncedOffset();
             if (offset <= from) {
@@ -68,10 +68,10 @@ final class LogFlush {
 
     /** Waits until all records so far are on disk. One flush serves all callers that have waited for the one before. */
     void all() throws IOException {
-        int truncations = state.truncations();
+        int truncations = state.truncationVersion();
         long wanted = state.logEndOffset;
         synchronized (flushingAll) {
-            if (wanted > state.recoveryPoint() || truncations != state.truncations()) {
+            if (wanted > state.recoveryPoint() || truncations != state.truncationVersion()) {
                 upTo(state.logEndOffset);
             }
         }
@@ -79,7 +79,7 @@ final class LogFlush {
 
     /** Waits until all below {@code wanted} is on disk, or the whole log if it was truncated below that. */
     void upTo(long wanted) throws IOException {
-        int truncations = state.truncations();
+        int truncations = state.truncationVersion();
         long offset = Math.min(wanted, state.logEndOffset);
         long from = state.recoveryPoint();
         if (offset <= from || isClosed()) {

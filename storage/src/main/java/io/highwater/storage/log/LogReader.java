@@ -175,16 +175,17 @@ final class LogReader {
             throw checked.refusal(damage);
         }
         TimestampedOffset largest = null;
-        for (SegmentLease segment = view.segmentAt(start);
-                segment != null;
-                segment = view.segmentAbove(segment.baseOffset())) {
+        List<SegmentCondition> all = state.segments.conditionsFrom(start);
+        for (int i = all.size() - 1; i >= 0; i--) { // the newest first, so that mostly one is read
+            SegmentLease segment = view.segmentAt(all.get(i).baseOffset());
+            if (segment == null) {
+                break;
+            }
             try {
-                if (largest == null || segment.maxTimestampMs() > largest.timestampMs()) {
-                    TimestampedOffset found = segment.findLargestTimestamp(maxRecordBytes());
-                    if (found != null && (largest == null || found.timestampMs() > largest.timestampMs())) {
-                        largest = found;
-                    }
-                }
+                long wantedMs = largest == null ? 0 : largest.timestampMs();
+                TimestampedOffset found =
+                        segment.maxTimestampMs() < wantedMs ? null : segment.findLargestTimestamp(maxRecordBytes());
+                largest = found != null && found.timestampMs() >= wantedMs ? found : largest;
             } catch (CorruptRecordException e) {
                 throw checked.failed(view, segment, start, e);
             }

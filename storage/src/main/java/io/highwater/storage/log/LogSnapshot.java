@@ -44,7 +44,7 @@ public final class LogSnapshot implements AutoCloseable {
         this.startOffset = Math.min(view.logStartOffset(), endOffset);
         this.localStartOffset = Math.min(view.localStartOffset(), endOffset);
         this.firstDirtyOffset = state.firstDirtyOffset;
-        this.truncations = state.truncations();
+        this.truncations = state.truncationVersion();
         this.epochs = state.epochs.entries();
         this.reader = new SnapshotReader(state, epochs);
         for (SegmentLease lease : view.keepSegments(localStartOffset, endOffset).all()) {
@@ -145,7 +145,7 @@ public final class LogSnapshot implements AutoCloseable {
     /** A lease does not protect against a truncation, which removes committed records after an unclean election. */
     private void requireSameRecords() throws IOException {
         long last = endOffset - 1;
-        if (state.truncations() != truncations
+        if (state.truncationVersion() != truncations
                 && (state.logEndOffset <= last
                         || state.epochs.epochAt(last) != LeaderEpochHistory.epochAt(epochs, last))) {
             throw new IOException("it was truncated below offset " + endOffset);

@@ -85,7 +85,7 @@ final class LogState {
      * Grows with each step of a truncation that outdates what others have seen, and at its end. So reads, checks and
      * flushes, which take it first, notice a truncation whether they began before or during it.
      */
-    private volatile int truncations;
+    private volatile int truncationVersion;
 
     /**
      * Where the log begins. One object, because the offsets between the two count as remote.
@@ -141,13 +141,13 @@ final class LogState {
         return lastFlushMs;
     }
 
-    int truncations() {
-        return truncations;
+    int truncationVersion() {
+        return truncationVersion;
     }
 
     /** The batches below {@code offset} are on disk. False if the log was truncated meanwhile, so that they may not be. */
     synchronized boolean synced(long offset, int truncationsBefore) {
-        if (truncations != truncationsBefore) {
+        if (truncationVersion != truncationsBefore) {
             return false;
         }
         syncedOffset = Math.max(syncedOffset, offset);
@@ -182,9 +182,9 @@ final class LogState {
         outdateReads();
     }
 
-    /** A truncation has made a step; see {@link #truncations}. */
+    /** A truncation has made a step; see {@link #truncationVersion}. */
     synchronized void outdateReads() {
-        truncations++;
+        truncationVersion++;
         VarHandle.storeStoreFence(); // the next step may be plain stores into a mapped file
     }
 

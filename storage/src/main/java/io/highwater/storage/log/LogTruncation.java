@@ -78,6 +78,7 @@ final class LogTruncation {
             if (active.isEmpty() && active.isTruncatedPartInUse()) { // a roll would need the same base offset
                 active = replaceActive(active.baseOffset(), nowMs);
                 active.endsAt(offset);
+                DurableFiles.syncDirectory(state.files.directory());
             }
             if (point.isInGap()) {
                 state.damage.allowGapsBelow(
@@ -114,7 +115,7 @@ final class LogTruncation {
                     .min()
                     .orElse(offset);
         } catch (KafkaStorageException unknown) {
-            return 0;
+            return 0; // an index is corrupt, so any transaction may be one
         }
     }
 

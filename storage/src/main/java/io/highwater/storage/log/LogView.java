@@ -11,14 +11,18 @@ import java.lang.invoke.VarHandle;
 import java.util.List;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One state of a log, and the only way to its segments without the partition's lock. A read gets a view, and may ask it
- * any number of questions. Appends change none of the answers. If retention, a compaction, a repair, a truncation or a
- * close has changed the log meanwhile, the read's result or exception is dropped, and it runs again with a new view.
+ * any number of questions. Its offsets stay as they are while the log grows. If a deletion, a compaction, a repair, a
+ * truncation or a close comes in between, the read's result or exception is dropped, and it runs again with a new view.
  * Neither side waits for the other. For one thread, and only until the read returns. Hot.
  */
 public final class LogView implements LogOffsets {
+    private static final Logger log = LoggerFactory.getLogger(LogView.class);
+
     /** A read that is overtaken so often fails with an error after which clients ask again. */
     static final int MAX_ATTEMPTS = 100;
 
@@ -38,14 +42,14 @@ public final class LogView implements LogOffsets {
     /** Releases what the read would have kept, if its result is dropped. */
     private @Nullable Runnable releaseKept;
 
-    /** Questions to one state of a log. It may run several times, so it must change nothing. */
+    /** Questions to one state of a log. It may run several times, so it reports what it finds only in its result. */
     public interface Read<T extends @Nullable Object, E extends Exception> {
         T from(LogView view) throws E;
     }
 
     private LogView(LogState state) {
         this.state = state;
-        this.truncations = state.truncations();
+        this.truncations = state.truncationVersion();
         this.removals = state.segments.removals();
         this.wasUsable = state.whyUnusable() == null;
         this.start = state.start;
@@ -70,8 +74,9 @@ public final class LogView implements LogOffsets {
                 view.release();
             }
         }
-        throw new KafkaStorageException(
-                "the log of " + state.topicPartition + " has changed during each of " + MAX_ATTEMPTS + " reads");
+        String why = "the log of " + state.topicPartition + " has changed during each of " + MAX_ATTEMPTS + " reads";
+        log.warn("A read gives up: {}", why);
+        throw new KafkaStorageException(why);
     }
 
     @Override
@@ -133,7 +138,7 @@ public final class LogView implements LogOffsets {
         return of.isEmpty() ? List.of() : state.reader.abortedTransactions(this, of);
     }
 
-    /** The same for the records in [from, to), as far as their markers are in local segments. */
+    /** The aborted transactions that begin below {@code to}, and have a local marker at or beyond {@code from}. */
     public List<AbortedTxn> abortedTransactions(long from, long to) throws IOException {
         return state.reader.abortedBetween(this, from, to);
     }
@@ -185,7 +190,8 @@ public final class LogView implements LogOffsets {
     /** Whether the log has only grown since this view was taken. */
     boolean isCurrent() {
         VarHandle.acquireFence(); // reads of mapped files are plain, and must not move beyond the check
-        return truncations == state.truncations()
+        return truncations == state.truncationVersion()
+                && start.equals(state.start)
                 && removals == state.segments.removals()
                 && wasUsable == (state.whyUnusable() == null);
     }

@@ -70,6 +70,9 @@ final class TimestampConfirmation implements SegmentWalk.Visitor {
             state.checks.walk(segment).run(read);
         }
         segment.confirmLargestTimestamp(version, read.largestMs);
+        if (segment.version().truncations() != version.truncations()) {
+            return;
+        }
         if (!agrees) {
             state.checks.watcher().onReadFailed(segment.baseOffset(), "its batches do not confirm its time index");
         }

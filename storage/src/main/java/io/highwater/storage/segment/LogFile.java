@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Owner: the partition's lock, except for {@link #mapped} and reads, which any thread may call on a leased segment.
  *
- * <p>If the log also rolls while a truncation's zeros are still there, and the power then fails, Kafka may end the
- * whole log at the zeros. Highwater keeps the later segments.
+ * <p>The log may roll while a truncation's zeros are still there. After a crash in that time, Kafka may end the whole
+ * log at the zeros. Highwater keeps the later segments.
  */
 final class LogFile implements Closeable {
     /** Size of the first mapping of a growing file; each following one is four times as long as needed. */

@@ -169,10 +169,6 @@ public final class LogSlice {
         return segment;
     }
 
-    Segment segment() {
-        return leased();
-    }
-
     @Override
     public String toString() {
         return "LogSlice(offset " + fetchOffset + ", segment " + segmentBaseOffset + ", " + sizeBytes + " bytes at "

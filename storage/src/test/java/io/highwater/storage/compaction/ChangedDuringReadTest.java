@@ -36,6 +36,7 @@ class ChangedDuringReadTest {
         APPEND,
         ROLL,
         COMPACTION,
+        DELETION,
         RETENTION,
         TRUNCATION,
         RESTART,
@@ -46,6 +47,7 @@ class ChangedDuringReadTest {
                 case APPEND -> test.put("k", "new");
                 case ROLL -> test.roll();
                 case COMPACTION -> test.clean(0, NOW);
+                case DELETION -> test.log().raiseLogStartOffset(1);
                 case RETENTION -> {
                     test.log().raiseLogStartOffset(RECORDS / 2);
                     test.log().retain(NOW, RECORDS);

@@ -33,7 +33,7 @@ class LogInvariantsTest {
                 new Mistake("the active segment does not end the log", log -> log.writer.publish(7)),
                 new Mistake("beyond the local start: 1 > 0", log -> log.state.start = new LogState.Start(1, 0)),
                 new Mistake("beyond the log end: 7 > 6", log -> log.state.start = new LogState.Start(0, 7)),
-                new Mistake("the recovery point", log -> log.state.flushed(7, log.state.truncations(), NOW)),
+                new Mistake("the recovery point", log -> log.state.flushed(7, log.state.truncationVersion(), NOW)),
                 new Mistake("the start of a leader epoch", log -> log.state.epochs.assign(1, 7)),
                 new Mistake("the producers lack", log -> log.state.producers.advanceEndOffset(5)),
                 new Mistake("the start of a transaction", log -> log.state.producers.appended(transactionAt(6))),

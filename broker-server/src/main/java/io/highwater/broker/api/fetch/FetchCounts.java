@@ -11,7 +11,7 @@ import org.apache.kafka.common.protocol.Errors;
 final class FetchCounts {
     private FetchCounts() {}
 
-    static void onParked(FetchContext fetch, int minBytes) {
+    static void onParked(FetchParams fetch, int minBytes) {
         fetch.services().waits().fetch().parked();
         int maxWaitMs = fetch.body().maxWaitMs();
         if (maxWaitMs > ReaderWatch.LONG_FETCH_MS && minBytes > 1 && fetch.isConsumer()) {
@@ -19,14 +19,14 @@ final class FetchCounts {
         }
     }
 
-    static void onWoken(FetchContext fetch, boolean expired) {
+    static void onWoken(FetchParams fetch, boolean expired) {
         fetch.services().waits().fetch().answered();
         if (expired) {
             fetch.services().waits().fetchExpired(fetch.isFollower());
         }
     }
 
-    static void onAnswered(FetchContext fetch, List<PartitionFetch> partitions) {
+    static void onAnswered(FetchParams fetch, List<PartitionFetch> partitions) {
         ReaderWatch readers = fetch.services().traffic().readers();
         boolean isWatched = fetch.isConsumer() && readers.isActive();
         for (PartitionFetch one : partitions) {
@@ -47,7 +47,7 @@ final class FetchCounts {
         }
     }
 
-    private static void count(FetchContext fetch, Partition partition, long offset, FetchOutcome outcome) {
+    private static void count(FetchParams fetch, Partition partition, long offset, FetchOutcome outcome) {
         int sizeBytes = outcome.slice().sizeBytes();
         if (outcome.error() != Errors.NONE && !outcome.isRemote()) {
             partition.traffic().fetchFailed();
@@ -68,7 +68,7 @@ final class FetchCounts {
     }
 
     /** A follower may have deleted what its leader still has. */
-    private static void reportIfDeleted(FetchContext fetch, Partition partition, long offset) {
+    private static void reportIfDeleted(FetchParams fetch, Partition partition, long offset) {
         long logStartOffset = partition.logStartOffset();
         if (offset >= 0 && offset < logStartOffset && partition.role().leading()) {
             fetch.services()

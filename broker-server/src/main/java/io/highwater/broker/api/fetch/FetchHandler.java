@@ -72,7 +72,7 @@ public final class FetchHandler implements ApiHandler<FetchRequestData> {
         boolean wantsSession = metadata.epoch() != FetchMetadata.FINAL_EPOCH;
         int replicaId = FetchRequest.replicaId(body);
         boolean follower = FetchRequest.isValidBrokerId(replicaId);
-        return new FetchOperation(new FetchContext(services, request, body), asked, null, answered -> {
+        return new FetchOperation(new FetchParams(services, request, body), asked, null, answered -> {
                     FetchSession session =
                             wantsSession && !asked.isEmpty() ? sessions.create(follower, byTopicId, asked) : null;
                     if (follower && session != null) {
@@ -101,7 +101,7 @@ public final class FetchHandler implements ApiHandler<FetchRequestData> {
         if (size == 0) {
             sessions.close(session.id());
             return new FetchOperation(
-                            new FetchContext(services, request, body), asked, null, answered -> answered.all(null))
+                            new FetchParams(services, request, body), asked, null, answered -> answered.all(null))
                     .start();
         }
         UnanswerableException refusal = limit.refusal(size, 1);
@@ -112,7 +112,7 @@ public final class FetchHandler implements ApiHandler<FetchRequestData> {
         sessions.touch(session);
         int replicaId = FetchRequest.replicaId(body);
         session.onFetch(replicaId, body.replicaState().replicaEpoch(), sessions.nowMs());
-        FetchContext fetch = new FetchContext(services, request, body);
+        FetchParams fetch = new FetchParams(services, request, body);
         if (fetch.isFollower()) {
             followers.watch(session, replicaId, request.client());
         }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * If not, it waits and reads once more. Runs on the event loop of the connection; workers do the reads that may be slow.
  */
 final class FetchOperation {
-    private final FetchContext fetch;
+    private final FetchParams fetch;
     private final FetchServices services;
     private final ApiRequest request;
     private final List<RequestedPartition> wanted;
@@ -36,7 +36,7 @@ final class FetchOperation {
 
     /** @param followerSession if given, its idle partitions rest, and {@code wanted} are the others */
     FetchOperation(
-            FetchContext fetch,
+            FetchParams fetch,
             List<RequestedPartition> wanted,
             @Nullable FetchSession followerSession,
             Function<FetchAnswer, FetchResponseData> toResponse) {

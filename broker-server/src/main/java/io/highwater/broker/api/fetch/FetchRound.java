@@ -19,7 +19,7 @@ final class FetchRound {
     /** With more partitions, a disk worker reads them, even if all are in memory, because it takes long. */
     private static final int READ_ON_LOOP_MAX = 10_000;
 
-    private final FetchContext fetch;
+    private final FetchParams fetch;
     private final @Nullable PluginDecisions plugins;
     private final Supplier<RemoteReads> remote;
     private final boolean hasWaited;
@@ -34,7 +34,7 @@ final class FetchRound {
 
     /** Finds the partitions, and reads nothing yet. */
     FetchRound(
-            FetchContext fetch,
+            FetchParams fetch,
             List<RequestedPartition> wanted,
             @Nullable PluginDecisions plugins,
             Supplier<RemoteReads> remote,

@@ -43,7 +43,7 @@ final class PartitionFetch {
         }
     }
 
-    private final FetchContext fetch;
+    private final FetchParams fetch;
     private final FetchRound round;
     private final int position;
     private final RequestedPartition wanted;
@@ -59,7 +59,7 @@ final class PartitionFetch {
 
     /** @param position among the partitions of the round */
     PartitionFetch(
-            FetchContext fetch, FetchRound round, int position, RequestedPartition wanted, PartitionLookup lookup) {
+            FetchParams fetch, FetchRound round, int position, RequestedPartition wanted, PartitionLookup lookup) {
         this.fetch = fetch;
         this.round = round;
         this.position = position;

@@ -8,7 +8,7 @@ import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.requests.FetchRequest;
 
 /** One fetch request, and what follows from it for all its partitions. */
-record FetchContext(FetchServices services, ApiRequest request, FetchRequestData body) {
+record FetchParams(FetchServices services, ApiRequest request, FetchRequestData body) {
     private static final int FOLLOWER_READS_FROM = 11;
 
     int replicaId() {
