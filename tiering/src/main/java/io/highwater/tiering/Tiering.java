@@ -33,6 +33,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -148,7 +149,11 @@ public final class Tiering implements AutoCloseable {
      */
     public CompletableFuture<Optional<RemoteRecords>> read(
             TopicIdPartition partition, SharedLog log, RemoteFetch fetch) {
-        return watched(partition, fetch.offset(), reader.read(tiered(partition, log), fetch));
+        return watched(
+                partition,
+                fetch.offset(),
+                () -> log.logStartOffset() > fetch.offset(),
+                reader.read(tiered(partition, log), fetch));
     }
 
     /** Whether a read has failed because the store has answered with damaged bytes, or without the object. */
@@ -170,9 +175,11 @@ public final class Tiering implements AutoCloseable {
      */
     public CompletableFuture<Optional<TimestampedOffset>> find(
             TopicIdPartition partition, SharedLog log, long timestampMs, long endOffset, long timeoutMs) {
+        long start = log.logStartOffset();
         return watched(
                         partition,
                         Instant.ofEpochMilli(timestampMs),
+                        () -> log.logStartOffset() > start,
                         reader.find(tiered(partition, log), timestampMs, endOffset)
                                 .orTimeout(timeoutMs, TimeUnit.MILLISECONDS))
                 .thenApply(found -> found.orElseThrow(() -> new ReplicaNotAvailableException("ask again")));
@@ -320,16 +327,17 @@ public final class Tiering implements AutoCloseable {
      * Notes the outcome of a read. The result is empty if it is worth asking again.
      *
      * @param place the offset or time that is asked for; reads of others do not show that damage is gone
+     * @param isDeleted whether the log start has passed the beginning of the read, so that its objects may be gone
      */
     private <T> CompletableFuture<Optional<T>> watched(
-            TopicIdPartition partition, Object place, CompletableFuture<T> read) {
+            TopicIdPartition partition, Object place, BooleanSupplier isDeleted, CompletableFuture<T> read) {
         return read.handle((result, thrown) -> {
             Throwable cause = thrown instanceof CompletionException ? thrown.getCause() : thrown;
             if (cause == null) {
                 problems.onSuccess(partition, Activity.FETCH, place);
                 return Optional.of(result);
             }
-            if (cause instanceof NotReadyException) {
+            if (cause instanceof NotReadyException || isDeleted.getAsBoolean()) {
                 rounds.hurry(partition);
             } else if (cause instanceof RemoteDamageException) {
                 store.countDamagedRead(partition.topic());
