@@ -23,7 +23,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 /** Chooses the stops for two operations, and runs each schedule on a new fixture. */
 final class PairSweep<F extends Fixture> {
-    private static final int STOPS_IN_SLICE = 3;
+    private static final int STOPS_IN_SLICE = 5;
 
     /** A first use initializes classes and fills caches, and so visits places that later ones do not. */
     private static final Set<String> WARM = new HashSet<>();

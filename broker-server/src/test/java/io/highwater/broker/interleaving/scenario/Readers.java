@@ -137,7 +137,7 @@ void waitAsConsumer(int minBytes) {
         Faults.check(newest < truth.replicatedEnd || truth.isDeposed, "the newest record, at " + newest + ", is not committed");
     }
 
-    private ListOffsetsPartitionResponse listOffset(long timestamp) {
+    ListOffsetsPartitionResponse listOffset(long timestamp) {
         var body = new ListOffsetsRequestData().setReplicaId(ListOffsetsRequest.CONSUMER_REPLICA_ID);
         body.topics().add(new ListOffsetsTopic().setName(node.name.topic()).setPartitions(List.of(new ListOffsetsPartition().setTimestamp(timestamp))));
         var found = Tasks.await(EventLoop.handle(ListOffsetsResponseData.class, () -> offsets.handle(request(body), body))).topics().get(0).partitions().get(0);
