@@ -19,7 +19,7 @@ return List.of(
 of("two-passes", log, 1, ANYWHERE, "compact-twice fetch backup").about("compact-twice"),
                 of("waits", log, 1, ANYWHERE, "wait wait-for-more follower-wait begin-rest rest append commit reelect truncate close"),
                 of("wake-ups", log, 2, "(DelayedFetch|FetchSession\\.).*", "wait-for-more follower-wait rest append commit"),
-                of("cleaner", log, 2, "(LogTruncation|LogCompaction|ProducerStates).*", "compact unclean"),
+                of("cleaner", log, 2, "(LogTruncation|LogCompaction|ProducerStates).*|DirectoryCheckpoints.write", "compact unclean"),
 of("cuts", log, 2, "(LogTruncation|LogState|LogView|LogReader|ReplicaRole|PartitionReads|socket).*", "fetch fetch-end truncate unclean begin-anew").about("truncate|unclean|begin-anew"),
 of("held", home -> LogOperations.truncateUnderResponse(twoDisks.open(home)), 1, ANYWHERE, "release fetch-end scrub backup flush evict compact move close").about("release|evict"),
 of("held-tiered", home -> LogOperations.truncateUnderResponse(tiered.open(home)), 1, ANYWHERE, "release copy retain-locally").about("release"),
