@@ -10,6 +10,12 @@ public final class UnclaimedTiering {
     private UnclaimedTiering() {}
 
     public static Tiering open(Path store, TieringHost host, MetadataTopic topic, TieringSettings settings) {
-        return new Tiering(StorePlugins.open(Map.of("highwater.tiered.store", "file:" + store), settings.nodeId()), null, host, topic, () -> settings, System::nanoTime);
+        return new Tiering(
+                StorePlugins.open(Map.of("highwater.tiered.store", "file:" + store), settings.nodeId()),
+                null,
+                host,
+                topic,
+                () -> settings,
+                System::nanoTime);
     }
 }

@@ -54,12 +54,22 @@ public final class InterleavingSweep {
     }
 
     private static <F extends Fixture> List<Operation<F>> matching(Scenario<F> scenario, String pattern) {
-        return scenario.operations().stream().filter(operation -> operation.name().matches(pattern)).toList();
+        return scenario.operations().stream()
+                .filter(operation -> operation.name().matches(pattern))
+                .toList();
     }
 
     private void printProgress(String when) {
-        System.out.printf(Locale.ROOT, "Interleavings %s: %d pairs, %d runs, %d failures; %d stops equivalent, %d not reached; %d s of CPU%n",
-                when, pairs, runs, failures.size(), skipped, missed, cpuTime().minus(cpuBefore).toSeconds());
+        System.out.printf(
+                Locale.ROOT,
+                "Interleavings %s: %d pairs, %d runs, %d failures; %d stops equivalent, %d not reached; %d s of CPU%n",
+                when,
+                pairs,
+                runs,
+                failures.size(),
+                skipped,
+                missed,
+                cpuTime().minus(cpuBefore).toSeconds());
     }
 
     private static Duration cpuTime() {

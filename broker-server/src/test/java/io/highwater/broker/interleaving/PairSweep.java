@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+
 /** Chooses the stops for two operations, and runs each schedule on a new fixture. */
 final class PairSweep<F extends Fixture> {
     private static final int STOPS_IN_SLICE = 5;
@@ -52,7 +53,9 @@ final class PairSweep<F extends Fixture> {
         this.options = options;
         this.home = home;
         this.random = new Random(Objects.hash(options.seed(), scenario.name(), first.name(), second.name()));
-        this.isWanted = Pattern.compile(scenario.places()).asMatchPredicate().and(Pattern.compile(options.places()).asMatchPredicate());
+        this.isWanted = Pattern.compile(scenario.places())
+                .asMatchPredicate()
+                .and(Pattern.compile(options.places()).asMatchPredicate());
     }
 
     Report sweep() throws Exception {
@@ -75,7 +78,8 @@ final class PairSweep<F extends Fixture> {
                 skipped++;
                 continue;
             }
-            List<Stop> stops = Stream.concat(earlier.stream(), Stream.of(next.getValue())).toList();
+            List<Stop> stops =
+                    Stream.concat(earlier.stream(), Stream.of(next.getValue())).toList();
             Scheduler.Result result = run(stops);
             missed += result.hasReachedStops() ? 0 : 1;
             if (stops.size() < scenario.switches()) {
@@ -105,7 +109,9 @@ final class PairSweep<F extends Fixture> {
 
     private List<Map.Entry<Integer, Stop>> choose(List<Map.Entry<Integer, Stop>> stops, boolean isFirst) {
         Collections.shuffle(stops, random);
-        long count = options.share() == 0 ? STOPS_IN_SLICE : (long) Math.ceil(stops.size() * (isFirst ? options.share() : 1));
+        long count = options.share() == 0
+                ? STOPS_IN_SLICE
+                : (long) Math.ceil(stops.size() * (isFirst ? options.share() : 1));
         return stops.stream().limit(count).sorted(Map.Entry.comparingByKey()).toList();
     }
 
@@ -132,8 +138,15 @@ final class PairSweep<F extends Fixture> {
     }
 
     private void fail(String fault, List<Stop> stops) {
-        failures.putIfAbsent(fault.replaceAll("\\d+", ""), "%s: %s, stopped at %s for %s: %s%n    repeat with %s".formatted(
-                scenario.name(), first.name(), stops, second.name(), fault,
-                SweepOptions.toRepeat(scenario.name(), first.name(), second.name(), stops)));
+        failures.putIfAbsent(
+                fault.replaceAll("\\d+", ""),
+                "%s: %s, stopped at %s for %s: %s%n    repeat with %s"
+                        .formatted(
+                                scenario.name(),
+                                first.name(),
+                                stops,
+                                second.name(),
+                                fault,
+                                SweepOptions.toRepeat(scenario.name(), first.name(), second.name(), stops)));
     }
 }

@@ -17,6 +17,7 @@ import org.objectweb.asm.tree.LineNumberNode;
 import org.objectweb.asm.tree.MethodInsnNode;
 import org.objectweb.asm.tree.MethodNode;
 import org.objectweb.asm.tree.VarInsnNode;
+
 /**
  * Inserts a call of {@link Accesses} before each instruction that may touch what threads share. Each gets the name of
  * its place, such as {@code LogReader.read:52}; the second place of a line is {@code LogReader.read:52.2}.
@@ -34,17 +35,26 @@ final class AccessMarker {
 
     private static final List<Rule> RULES = List.of(
             new Rule(".*Lock\\.lock(Interruptibly|Unless)?|.*/Semaphore\\.acquire.*", "lock"),
-            new Rule("(java|io/vertx)/.*Future\\.(get|join|await)|.*/(CountDownLatch|Condition)\\.await.*|.*\\.wait", "result"),
+            new Rule(
+                    "(java|io/vertx)/.*Future\\.(get|join|await)|.*/(CountDownLatch|Condition)\\.await.*|.*\\.wait",
+                    "result"),
             new Rule("java/(nio/file/Files|nio/channels/FileChannel|io/RandomAccessFile)\\.\\w+", "file"),
             new Rule("java/nio/(Mapped)?ByteBuffer\\.(get|put)\\w*", "buffer"),
-            new Rule("(java/util/concurrent/atomic/Atomic\\w+|java/util/concurrent/Semaphore)\\.\\w+|.*Lock\\.tryLock", "object"),
-            new Rule("(java/util/concurrent/Complet(ableFuture|ionStage)|io/vertx/core/(Future|Promise))\\.\\w+", "object"),
-            new Rule("java/util/(concurrent/)?\\w*(Map|Set|List|Queue|Deque|Collection|Iterator|View)\\.\\w+", "collection"));
+            new Rule(
+                    "(java/util/concurrent/atomic/Atomic\\w+|java/util/concurrent/Semaphore)\\.\\w+|.*Lock\\.tryLock",
+                    "object"),
+            new Rule(
+                    "(java/util/concurrent/Complet(ableFuture|ionStage)|io/vertx/core/(Future|Promise))\\.\\w+",
+                    "object"),
+            new Rule(
+                    "java/util/(concurrent/)?\\w*(Map|Set|List|Queue|Deque|Collection|Iterator|View)\\.\\w+",
+                    "collection"));
 
     /** Any other method counts as a write. */
-    private static final Pattern READS = Pattern.compile("get(?!And).*|(is|has|contains|read|floor|ceiling|higher|lower|first"
-            + "|last|head|tail|sub|descending|peek).*|size|values|keySet|entrySet|iterator|next|stream|forEach|toArray"
-            + "|exists|notExists|list|length|force|newInputStream|newDirectoryStream|result|succeeded|failed|future");
+    private static final Pattern READS = Pattern.compile(
+            "get(?!And).*|(is|has|contains|read|floor|ceiling|higher|lower|first"
+                    + "|last|head|tail|sub|descending|peek).*|size|values|keySet|entrySet|iterator|next|stream|forEach|toArray"
+                    + "|exists|notExists|list|length|force|newInputStream|newDirectoryStream|result|succeeded|failed|future");
 
     private final BiPredicate<String, String> isVolatile;
 
@@ -86,10 +96,12 @@ final class AccessMarker {
             return onReceiver(in, hook("monitor", "", true, place));
         }
         if (instruction instanceof FieldInsnNode field && isVolatile.test(field.owner, field.name)) {
-            InsnList hook = hook("object", field.name, opcode == Opcodes.PUTFIELD || opcode == Opcodes.PUTSTATIC, place);
+            InsnList hook =
+                    hook("object", field.name, opcode == Opcodes.PUTFIELD || opcode == Opcodes.PUTSTATIC, place);
             return switch (opcode) {
                 case Opcodes.GETFIELD -> onReceiver(in, hook);
-                case Opcodes.PUTFIELD -> in.name.equals("<init>") ? new InsnList() : onReceiver(in, hook, Type.getType(field.desc));
+                case Opcodes.PUTFIELD ->
+                    in.name.equals("<init>") ? new InsnList() : onReceiver(in, hook, Type.getType(field.desc));
                 default -> onConstant(field.owner, hook);
             };
         }
@@ -97,9 +109,13 @@ final class AccessMarker {
             String called = call.owner + "." + call.name;
             boolean isStatic = opcode == Opcodes.INVOKESTATIC;
             for (Rule rule : RULES) {
-                if ((!isStatic || rule.hook.equals("file")) && rule.calls.matcher(called).matches()) {
-                    InsnList hook = hook(rule.hook, "", !READS.matcher(call.name).matches(), place);
-                    return isStatic ? onConstant(call.owner, hook) : onReceiver(in, hook, Type.getArgumentTypes(call.desc));
+                if ((!isStatic || rule.hook.equals("file"))
+                        && rule.calls.matcher(called).matches()) {
+                    InsnList hook =
+                            hook(rule.hook, "", !READS.matcher(call.name).matches(), place);
+                    return isStatic
+                            ? onConstant(call.owner, hook)
+                            : onReceiver(in, hook, Type.getArgumentTypes(call.desc));
                 }
             }
         }
@@ -108,7 +124,8 @@ final class AccessMarker {
 
     /** A synchronized method has its monitor before its first instruction, so a new method takes its name and calls it. */
     private static MethodNode wrap(ClassNode type, MethodNode method, String place) {
-        MethodNode outer = new MethodNode(method.access & ~Opcodes.ACC_SYNCHRONIZED, method.name, method.desc, null, null);
+        MethodNode outer =
+                new MethodNode(method.access & ~Opcodes.ACC_SYNCHRONIZED, method.name, method.desc, null, null);
         method.name += "$locked";
         method.access = (method.access & ~(Opcodes.ACC_PUBLIC | Opcodes.ACC_PROTECTED)) | Opcodes.ACC_PRIVATE;
         boolean isStatic = (method.access & Opcodes.ACC_STATIC) != 0;
@@ -125,7 +142,8 @@ final class AccessMarker {
             outer.visitVarInsn(argument.getOpcode(Opcodes.ILOAD), slot);
             slot += argument.getSize();
         }
-        outer.visitMethodInsn(isStatic ? Opcodes.INVOKESTATIC : Opcodes.INVOKESPECIAL, type.name, method.name, method.desc, false);
+        outer.visitMethodInsn(
+                isStatic ? Opcodes.INVOKESTATIC : Opcodes.INVOKESPECIAL, type.name, method.name, method.desc, false);
         outer.visitInsn(Type.getReturnType(method.desc).getOpcode(Opcodes.IRETURN));
         return outer;
     }

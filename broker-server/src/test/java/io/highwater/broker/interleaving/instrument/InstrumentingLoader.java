@@ -3,6 +3,7 @@ package io.highwater.broker.interleaving.instrument;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.net.URL;
 import java.util.Enumeration;
 import java.util.HashSet;
 import java.util.Map;
@@ -14,17 +15,20 @@ import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.ClassWriter;
 import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.tree.ClassNode;
+
 /**
  * Loads a second copy of the class path, in which the product reports its shared accesses and starts no threads. Other
  * tests in the JVM share no state with that copy. Its classes have no code source, so JaCoCo leaves them alone.
  */
 public final class InstrumentingLoader extends ClassLoader {
     /** Metrics decide nothing, and would double the stops. The builder creates threads. */
-    private static final Pattern INSTRUMENTED = Pattern.compile("io/highwater/(?!broker/(interleaving|metrics)/).*|.*/ShareCoordinatorService\\$Builder");
+    private static final Pattern INSTRUMENTED =
+            Pattern.compile("io/highwater/(?!broker/(interleaving|metrics)/).*|.*/ShareCoordinatorService\\$Builder");
 
     private final ClassLoader source = InstrumentingLoader.class.getClassLoader();
     private final Map<String, Set<String>> volatileFields = new ConcurrentHashMap<>();
-    private final AccessMarker marker = new AccessMarker((owner, field) -> volatileFieldsOf(owner).contains(field));
+    private final AccessMarker marker =
+            new AccessMarker((owner, field) -> volatileFieldsOf(owner).contains(field));
 
     public InstrumentingLoader() {
         super(getPlatformClassLoader());
@@ -47,12 +51,12 @@ public final class InstrumentingLoader extends ClassLoader {
     }
 
     @Override
-    protected java.net.URL findResource(String name) {
+    protected URL findResource(String name) {
         return source.getResource(name);
     }
 
     @Override
-    protected Enumeration<java.net.URL> findResources(String name) throws IOException {
+    protected Enumeration<URL> findResources(String name) throws IOException {
         return source.getResources(name);
     }
 
@@ -63,7 +67,9 @@ public final class InstrumentingLoader extends ClassLoader {
         }
         ClassNode type = parse(bytesOf(owner).orElseThrow(), ClassReader.SKIP_CODE);
         Set<String> names = new HashSet<>(volatileFieldsOf(type.superName));
-        type.fields.stream().filter(field -> (field.access & Opcodes.ACC_VOLATILE) != 0).forEach(field -> names.add(field.name));
+        type.fields.stream()
+                .filter(field -> (field.access & Opcodes.ACC_VOLATILE) != 0)
+                .forEach(field -> names.add(field.name));
         volatileFields.put(owner, names);
         return names;
     }

@@ -1,9 +1,9 @@
 package io.highwater.broker.interleaving.instrument;
 
-import io.highwater.broker.interleaving.schedule.ThreadlessEvents;
-import io.highwater.broker.interleaving.schedule.ThreadlessTimer;
 import io.highwater.broker.interleaving.schedule.JdkSubstitutes;
+import io.highwater.broker.interleaving.schedule.ThreadlessEvents;
 import io.highwater.broker.interleaving.schedule.ThreadlessPool;
+import io.highwater.broker.interleaving.schedule.ThreadlessTimer;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Set;
@@ -19,15 +19,22 @@ import org.objectweb.asm.tree.InvokeDynamicInsnNode;
 import org.objectweb.asm.tree.MethodInsnNode;
 import org.objectweb.asm.tree.MethodNode;
 import org.objectweb.asm.tree.TypeInsnNode;
+
 /** Replaces the product's thread pools, clocks and pauses, so that only the schedule decides what happens. */
 final class Substitutions {
     /** Each substitute has the constructors that the product uses. */
-    private static final Map<String, String> CLASSES = Map.of("org/apache/kafka/coordinator/common/runtime/MultiThreadedEventProcessor", Type.getInternalName(ThreadlessEvents.class),
-"io/highwater/coordination/runtime/SleepingTimer", Type.getInternalName(ThreadlessTimer.class),
-            "java/util/concurrent/ThreadPoolExecutor", Type.getInternalName(ThreadlessPool.class),
-            "java/util/concurrent/ScheduledThreadPoolExecutor", Type.getInternalName(ThreadlessPool.class));
+    private static final Map<String, String> CLASSES = Map.of(
+            "org/apache/kafka/coordinator/common/runtime/MultiThreadedEventProcessor",
+            Type.getInternalName(ThreadlessEvents.class),
+            "io/highwater/coordination/runtime/SleepingTimer",
+            Type.getInternalName(ThreadlessTimer.class),
+            "java/util/concurrent/ThreadPoolExecutor",
+            Type.getInternalName(ThreadlessPool.class),
+            "java/util/concurrent/ScheduledThreadPoolExecutor",
+            Type.getInternalName(ThreadlessPool.class));
 
-    private static final Pattern OWNERS = Pattern.compile("(java|org/apache/kafka)/.*/(Uuid|UUID|System|Thread|LockSupport|Executors|CompletableFuture|FileChannel|MappedByteBuffer)");
+    private static final Pattern OWNERS = Pattern.compile(
+            "(java|org/apache/kafka)/.*/(Uuid|UUID|System|Thread|LockSupport|Executors|CompletableFuture|FileChannel|MappedByteBuffer)");
 
     private static final Set<String> METHODS = Stream.of(JdkSubstitutes.class.getDeclaredMethods())
             .map(method -> method.getName() + Type.getMethodDescriptor(method))
@@ -51,7 +58,8 @@ final class Substitutions {
     }
 
     private static void redirect(MethodInsnNode call) {
-        String asStatic = call.getOpcode() == Opcodes.INVOKESTATIC ? call.desc : "(L" + call.owner + ";" + call.desc.substring(1);
+        String asStatic =
+                call.getOpcode() == Opcodes.INVOKESTATIC ? call.desc : "(L" + call.owner + ";" + call.desc.substring(1);
         if (call.name.equals("<init>")) {
             call.owner = CLASSES.getOrDefault(call.owner, call.owner);
         } else if (hasSubstitute(call.owner, call.name, asStatic)) {
@@ -63,7 +71,12 @@ final class Substitutions {
 
     private static Object redirected(Object argument) {
         return argument instanceof Handle method && hasSubstitute(method.getOwner(), method.getName(), method.getDesc())
-                ? new Handle(Opcodes.H_INVOKESTATIC, Type.getInternalName(JdkSubstitutes.class), method.getName(), method.getDesc(), false)
+                ? new Handle(
+                        Opcodes.H_INVOKESTATIC,
+                        Type.getInternalName(JdkSubstitutes.class),
+                        method.getName(),
+                        method.getDesc(),
+                        false)
                 : argument;
     }
 

@@ -3,9 +3,10 @@ package io.highwater.broker.interleaving.judge;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.RecordBatch;
-import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
+
 /** How a client library applies the aborted transactions of one response to its batches. */
 enum AbortFilter {
     /** A marker ends all listed transactions of its producer that have begun. */
@@ -31,7 +32,8 @@ enum AbortFilter {
     }
 
     private static boolean isAbortMarker(RecordBatch batch) {
-        return batch.isControlBatch() && batch.iterator().hasNext()
+        return batch.isControlBatch()
+                && batch.iterator().hasNext()
                 && ControlRecordType.parse(batch.iterator().next().key()) == ControlRecordType.ABORT;
     }
 }

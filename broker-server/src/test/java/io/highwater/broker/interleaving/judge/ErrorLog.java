@@ -1,12 +1,13 @@
 package io.highwater.broker.interleaving.judge;
 
-import io.highwater.broker.thread.FatalErrors;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxy;
 import ch.qos.logback.core.UnsynchronizedAppenderBase;
+import io.highwater.broker.thread.FatalErrors;
 import org.slf4j.LoggerFactory;
+
 /** No disk fails in a sweep, so an exception that the product logs as an error is a fault. */
 public final class ErrorLog extends UnsynchronizedAppenderBase<ILoggingEvent> {
     private final boolean prints;

@@ -5,13 +5,14 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import org.slf4j.LoggerFactory;
+
 /** What has gone wrong in the current run. Judges do not throw, because the product may catch what a callback throws. */
 public final class Faults {
     private static final Set<String> FOUND = new LinkedHashSet<>();
 
     private static final Set<String> EXPECTED = new HashSet<>();
 
-/** Anything that may throw. */
+    /** Anything that may throw. */
     public interface Step {
         void run() throws Exception;
     }
@@ -25,10 +26,15 @@ public final class Faults {
     }
 
     public static void add(String fault) {
-        if (EXPECTED.stream().noneMatch(fault::contains)) { FOUND.add(fault); } }
+        if (EXPECTED.stream().noneMatch(fault::contains)) {
+            FOUND.add(fault);
+        }
+    }
 
-/** In this run, what has that text is the product's intent. */
-public static void expect(String text) { EXPECTED.add(text); }
+    /** In this run, what has that text is the product's intent. */
+    public static void expect(String text) {
+        EXPECTED.add(text);
+    }
 
     public static void add(Throwable thrown) {
         LoggerFactory.getLogger(Faults.class).warn("A fault", thrown);
@@ -49,7 +55,8 @@ public static void expect(String text) { EXPECTED.add(text); }
 
     public static List<String> take() {
         List<String> all = List.copyOf(FOUND);
-        FOUND.clear(); EXPECTED.clear();
+        FOUND.clear();
+        EXPECTED.clear();
         return all;
     }
 }

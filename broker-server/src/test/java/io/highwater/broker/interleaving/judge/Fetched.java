@@ -1,7 +1,7 @@
 package io.highwater.broker.interleaving.judge;
 
-import io.highwater.broker.observe.records.SearchedBatches;
 import io.highwater.broker.interleaving.schedule.Accesses;
+import io.highwater.broker.observe.records.SearchedBatches;
 import io.highwater.wire.frame.LeasedRecords;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -9,10 +9,11 @@ import java.util.List;
 import java.util.Objects;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
-import org.apache.kafka.common.message.FetchResponseData.PartitionData;
+
 /**
  * One partition of a fetch response after it has crossed the network, and the judges of its readers.
  *
@@ -21,14 +22,15 @@ import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 public record Fetched(long offset, PartitionData data, List<RecordBatch> batches, boolean isCorrupt) {
     /** Reads the bytes only now, as a socket does, and returns their lease. */
     public static Fetched receive(long offset, PartitionData data) {
-        ByteBuffer bytes = ByteBuffer.allocate(data.records() == null ? 0 : data.records().sizeInBytes());
+        ByteBuffer bytes =
+                ByteBuffer.allocate(data.records() == null ? 0 : data.records().sizeInBytes());
         if (data.records() instanceof LeasedRecords leased) {
             Accesses.file(leased, "", false, "socket");
             bytes.put(leased.view()).flip();
             leased.release();
         }
         data.setRecords(MemoryRecords.readableRecords(bytes.duplicate()));
-List<RecordBatch> batches = new ArrayList<>();
+        List<RecordBatch> batches = new ArrayList<>();
         try {
             for (RecordBatch batch : MemoryRecords.readableRecords(bytes).batches()) {
                 batch.ensureValid();
@@ -53,15 +55,18 @@ List<RecordBatch> batches = new ArrayList<>();
         truth.checkCommitted("a consumer", SeenRecord.of(batches));
         boolean filters = isolation == IsolationLevel.READ_COMMITTED;
         long bound = filters ? data.lastStableOffset() : data.highWatermark();
-        Faults.check(batches.isEmpty() || nextOffset() <= bound, "a response has records up to " + nextOffset() + ", beyond its bound of " + bound);
+        Faults.check(
+                batches.isEmpty() || nextOffset() <= bound,
+                "a response has records up to " + nextOffset() + ", beyond its bound of " + bound);
         if (filters && !isCorrupt) {
-List<SeenRecord> found = SeenRecord.of(SearchedBatches.notAborted(data));
-Truth.checkNotAborted("the record search", found);
-truth.checkComplete("the record search", found, offset, nextOffset());
-}
-if (filters) {
+            List<SeenRecord> found = SeenRecord.of(SearchedBatches.notAborted(data));
+            Truth.checkNotAborted("the record search", found);
+            truth.checkComplete("the record search", found, offset, nextOffset());
+        }
+        if (filters) {
             for (AbortFilter client : AbortFilter.values()) {
-                List<SeenRecord> seen = SeenRecord.of(client.visible(batches, Objects.requireNonNullElse(data.abortedTransactions(), List.of())));
+                List<SeenRecord> seen = SeenRecord.of(
+                        client.visible(batches, Objects.requireNonNullElse(data.abortedTransactions(), List.of())));
                 Truth.checkNotAborted("a read_committed consumer", seen);
                 truth.checkComplete("a consumer with " + client, seen, offset, nextOffset());
             }
@@ -71,7 +76,9 @@ if (filters) {
     /** A follower drops a corrupt response, and the batches of epochs beyond the one in which it has asked. */
     public void judgeAsFollower(Truth truth, int leaderEpoch) {
         judge("a follower", truth, truth.mayRefuse);
-        boolean hasForeign = batches.stream().map(RecordBatch::partitionLeaderEpoch).anyMatch(epoch -> epoch <= leaderEpoch && !Truth.isOwn(epoch));
+        boolean hasForeign = batches.stream()
+                .map(RecordBatch::partitionLeaderEpoch)
+                .anyMatch(epoch -> epoch <= leaderEpoch && !Truth.isOwn(epoch));
         Faults.check(isCorrupt || !hasForeign, "a follower gets records that the leader of its epoch never had");
     }
 
@@ -79,8 +86,10 @@ if (filters) {
     private void judge(String reader, Truth truth, boolean mayBeCut) {
         truth.checkError(reader, error(), offset);
         Faults.check(!isCorrupt || mayBeCut || truth.isDamaged, reader + " gets corrupt records");
-        Faults.check(data.lastStableOffset() <= data.highWatermark(),
-                "the last stable offset " + data.lastStableOffset() + " is beyond the high watermark " + data.highWatermark());
+        Faults.check(
+                data.lastStableOffset() <= data.highWatermark(),
+                "the last stable offset " + data.lastStableOffset() + " is beyond the high watermark "
+                        + data.highWatermark());
         truth.checkComplete(reader, SeenRecord.of(batches), offset, nextOffset());
     }
 }

@@ -2,9 +2,10 @@ package io.highwater.broker.interleaving.judge;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.utils.Utils;
-import org.apache.kafka.common.record.internal.Record;
+
 /** A record as a reader gets it. Its value begins with the {@link Fate} that its writer has in mind for it. */
 public record SeenRecord(long offset, int leaderEpoch, String value) {
     /** What a {@code read_committed} consumer does with a record once it is committed. */

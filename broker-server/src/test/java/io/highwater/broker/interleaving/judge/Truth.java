@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.apache.kafka.common.protocol.Errors;
+
 /**
  * What the world outside the node knows of its partition. An operation notes here what it allows before it begins. The
  * node leads in the even epochs, and the other broker in the odd ones.
@@ -25,7 +26,7 @@ public final class Truth {
     /** Whether the replica may lack its role, at least for a moment. */
     public boolean mayRefuse;
 
-/** Whether the log may be closed under a request. Clients treat the storage error as a change of leader. */
+    /** Whether the log may be closed under a request. Clients treat the storage error as a change of leader. */
     public boolean isClosing;
 
     /** Whether the scenario has damaged a file. */
@@ -58,12 +59,15 @@ public final class Truth {
     }
 
     public void checkCommitted(String reader, List<SeenRecord> seen) {
-        seen.stream().filter(record -> isOwn(record.leaderEpoch()) && record.offset() >= replicatedEnd)
-                .forEach(record -> Faults.add(reader + " gets offset " + record.offset() + ", which was never committed"));
+        seen.stream()
+                .filter(record -> isOwn(record.leaderEpoch()) && record.offset() >= replicatedEnd)
+                .forEach(record ->
+                        Faults.add(reader + " gets offset " + record.offset() + ", which was never committed"));
     }
 
     public static void checkNotAborted(String reader, List<SeenRecord> seen) {
-        seen.stream().filter(SeenRecord::isAborted)
+        seen.stream()
+                .filter(SeenRecord::isAborted)
                 .forEach(record -> Faults.add(reader + " gets the aborted record at offset " + record.offset()));
     }
 
@@ -79,8 +83,6 @@ public final class Truth {
         };
         Faults.check(hasCause, request + " at offset " + offset + " gets " + error);
     }
-
-    
 
     /** Below it, the node's log and its successor's are the same. */
     public long sharedEnd() {

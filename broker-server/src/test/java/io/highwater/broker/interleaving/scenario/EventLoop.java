@@ -8,6 +8,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
+
 /** The event loop of one connection. */
 final class EventLoop implements Executor {
     private static final ThreadLocal<Executor> CURRENT = new ThreadLocal<>();
@@ -30,9 +31,12 @@ final class EventLoop implements Executor {
 
     @Override
     public void execute(Runnable task) {
-        Tasks.add(lane, () -> {
-            CURRENT.set(this);
-            task.run();
-        }, false);
+        Tasks.add(
+                lane,
+                () -> {
+                    CURRENT.set(this);
+                    task.run();
+                },
+                false);
     }
 }

@@ -1,9 +1,10 @@
 package io.highwater.broker.interleaving.scenario;
 
 import java.nio.file.Path;
+
 /** What the two operations of one run work on. */
 public interface Fixture {
-    /** Both operations have ended. Reports to {@link io.highwater.broker.interleaving.judge.Faults}. */
+    /** Both operations have ended. Reports to {@code Faults}. */
     void judge() throws Exception;
 
     void close() throws Exception;

@@ -1,18 +1,19 @@
 package io.highwater.broker.interleaving.scenario;
 
-import java.util.ArrayList;
-import java.util.List;
-import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.MutableRecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.MutableRecordBatch;
+
 /** The files below a folder, in memory. Equal if names and bytes are. */
 record FolderCopy(Map<Path, ByteBuffer> files) {
     static FolderCopy of(Path folder) throws IOException {

@@ -1,5 +1,8 @@
 package io.highwater.broker.interleaving.scenario;
 
+import static org.apache.kafka.common.IsolationLevel.READ_COMMITTED;
+import static org.apache.kafka.common.IsolationLevel.READ_UNCOMMITTED;
+
 import io.highwater.broker.interleaving.judge.Faults;
 import io.highwater.broker.interleaving.judge.SeenRecord;
 import io.highwater.broker.interleaving.judge.Truth;
@@ -24,32 +27,36 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
-import static org.apache.kafka.common.IsolationLevel.READ_COMMITTED;
-import static org.apache.kafka.common.IsolationLevel.READ_UNCOMMITTED;
+
 /** What the threads of a broker do to one partition. */
 final class LogOperations {
     /** Readers disturb each other only by opening files, which {@code fetch} does for all of them. */
-    static final String READER = "reader";
+    private static final String READER = "reader";
 
-    static final String METADATA = "metadata";
+    private static final String METADATA = "metadata";
     private static final String FOLLOWER = "follower";
     private static final String TIERING = "tiering";
-private static final String MEMBER = "member";
-private static final String CLEANER = "cleaner";
+    private static final String MEMBER = "member";
+    private static final String CLEANER = "cleaner";
 
     /** Together they would need a leader that sends the deleted records again. */
     private static final String LOSS = "loss";
 
     private static final String NOT_MOVED = "the log is not moved";
-private static final CleanerSettings CLEANING = new CleanerSettings(4 << 10, 0.9, 4 << 10, Long.MAX_VALUE);
+    private static final CleanerSettings CLEANING = new CleanerSettings(4 << 10, 0.9, 4 << 10, Long.MAX_VALUE);
 
     private static final List<Operation<SweptLog>> ALL = List.of(
             Operation.of("fetch", log -> log.readers.consume(SweptLog.SECOND_SEGMENT, READ_COMMITTED)),
             Operation.of("fetch-start", log -> log.readers.consume(0, READ_COMMITTED), READER),
             Operation.of("fetch-middle", log -> log.readers.consume(SweptLog.LATE_ABORT - 1, READ_COMMITTED), READER),
-Operation.of("fetch-end", log -> log.readers.consume(SweptLog.ACTIVE_SEGMENT, READ_COMMITTED), READER),
-            Operation.of("fetch-uncommitted", log -> log.readers.consume(SweptLog.LATE_ABORT + 4, READ_UNCOMMITTED), READER),
-            Operation.after(log -> log.checksEveryRead = true, "fetch-checked", log -> log.readers.consumeAll(READ_COMMITTED), READER),
+            Operation.of("fetch-end", log -> log.readers.consume(SweptLog.ACTIVE_SEGMENT, READ_COMMITTED), READER),
+            Operation.of(
+                    "fetch-uncommitted", log -> log.readers.consume(SweptLog.LATE_ABORT + 4, READ_UNCOMMITTED), READER),
+            Operation.after(
+                    log -> log.checksEveryRead = true,
+                    "fetch-checked",
+                    log -> log.readers.consumeAll(READ_COMMITTED),
+                    READER),
             Operation.of("replicate", LogOperations::replicate, READER, FOLLOWER),
             Operation.after(LogOperations::establishLeader, "list-offsets", LogOperations::listOffsets, READER),
             Operation.after(LogOperations::establishLeader, "backup", LogOperations::backUp, READER),
@@ -57,8 +64,14 @@ Operation.of("fetch-end", log -> log.readers.consume(SweptLog.ACTIVE_SEGMENT, RE
             Operation.of("resend", log -> log.writers.resend(), READER),
             Operation.of("wait", log -> log.readers.waitAsConsumer(1), READER),
             Operation.of("wait-for-more", log -> log.readers.waitAsConsumer(200), READER),
-            Operation.after(log -> log.other.catchUp(), "follower-wait", log -> log.readers.waitAsFollower(1), READER, FOLLOWER),
-            Operation.after(log -> openSession(log, 1), "begin-rest", log -> log.readers.waitInSession(), READER, FOLLOWER),
+            Operation.after(
+                    log -> log.other.catchUp(),
+                    "follower-wait",
+                    log -> log.readers.waitAsFollower(1),
+                    READER,
+                    FOLLOWER),
+            Operation.after(
+                    log -> openSession(log, 1), "begin-rest", log -> log.readers.waitInSession(), READER, FOLLOWER),
             Operation.after(log -> openSession(log, 3), "rest", log -> log.readers.waitInSession(), READER, FOLLOWER),
             Operation.of("append", log -> log.writers.write("p")),
             Operation.of("roll", log -> log.writers.write("L")),
@@ -76,37 +89,53 @@ Operation.of("fetch-end", log -> log.readers.consume(SweptLog.ACTIVE_SEGMENT, RE
             Operation.of("begin-anew", LogOperations::beginAnew, METADATA),
             Operation.of("close", SweptLog::stop, METADATA),
             Operation.after(Repairs::damage, "repair", Repairs::repair, "repairer"),
-Operation.of("copy", log -> log.tier().round(), TIERING),
-Operation.after(log -> log.tier().round(), "retain-locally", log -> log.node.disk.runPeriodic("retention"), LOSS),
-Operation.of("expire", LogOperations::expire, TIERING, LOSS),
-Operation.after(SweptLog::shares, "share-fetch", log -> log.shares().join().fetch()),
-Operation.after(log -> log.shares().join().fetch(), "share-accept", log -> log.shares().firstMember().fetch(), MEMBER),
-Operation.after(log -> log.shares().join().fetch(), "share-leave", log -> log.shares().firstMember().leave(), MEMBER),
-Operation.after(SweptLog::shares, "share-all", log -> log.shares().join().fetchAll(), READER),
-Operation.of("release", log -> log.unread.remove().run(), "socket"),
-Operation.of("move", LogOperations::move, "mover"));
+            Operation.of("copy", log -> log.tier().round(), TIERING),
+            Operation.after(
+                    log -> log.tier().round(), "retain-locally", log -> log.node.disk.runPeriodic("retention"), LOSS),
+            Operation.of("expire", LogOperations::expire, TIERING, LOSS),
+            Operation.after(
+                    SweptLog::shares, "share-fetch", log -> log.shares().join().fetch()),
+            Operation.after(
+                    log -> log.shares().join().fetch(),
+                    "share-accept",
+                    log -> log.shares().firstMember().fetch(),
+                    MEMBER),
+            Operation.after(
+                    log -> log.shares().join().fetch(),
+                    "share-leave",
+                    log -> log.shares().firstMember().leave(),
+                    MEMBER),
+            Operation.after(
+                    SweptLog::shares, "share-all", log -> log.shares().join().fetchAll(), READER),
+            Operation.of("release", log -> log.unread.remove().run(), "socket"),
+            Operation.of("move", LogOperations::move, "mover"));
 
     private LogOperations() {}
 
     /** Those with these names, separated by spaces. */
     static List<Operation<SweptLog>> named(String names) {
-        return Stream.of(names.split(" ")).map(name -> ALL.stream().filter(each -> each.name().equals(name)).findAny().orElseThrow()).toList();
+        return Stream.of(names.split(" "))
+                .map(name -> ALL.stream()
+                        .filter(each -> each.name().equals(name))
+                        .findAny()
+                        .orElseThrow())
+                .toList();
     }
 
     /** Truncates records that a response still holds, appends others, and leads again. */
-static SweptLog truncateUnderResponse(SweptLog log) {
-// Until the response is read, the log does not close cleanly, and a move gives up.
-Faults.expect("a reader still uses truncated records");
-Faults.expect(NOT_MOVED);
-log.unread.add(log.readers.replicateSlowly(SweptLog.COMMITTED_END));
-follow(log, 0);
-reelect(log);
-log.truth.isDeposed = false;
-log.other.catchUp();
-return log;
-}
+    static SweptLog truncateUnderResponse(SweptLog log) {
+        // Until the response is read, the log does not close cleanly, and a move gives up.
+        Faults.expect("a reader still uses truncated records");
+        Faults.expect(NOT_MOVED);
+        log.unread.add(log.readers.replicateSlowly(SweptLog.COMMITTED_END));
+        follow(log, 0);
+        reelect(log);
+        log.truth.isDeposed = false;
+        log.other.catchUp();
+        return log;
+    }
 
-static void scrub(SweptLog log) throws IOException {
+    static void scrub(SweptLog log) throws IOException {
         LogChecks checks = log.node.partition().log().checks();
         SegmentReader reader = SegmentReader.throughCache(SegmentReader.Pace.FREE);
         long offset = 0;
@@ -146,7 +175,9 @@ static void scrub(SweptLog log) throws IOException {
                 MemoryRecords.readableRecords(read).batches().forEach(all::add);
                 offset = all.get(all.size() - 1).nextOffset();
             }
-            Faults.check(offset == snapshot.endOffset(), "a backup ends at offset " + offset + " instead of " + snapshot.endOffset());
+            Faults.check(
+                    offset == snapshot.endOffset(),
+                    "a backup ends at offset " + offset + " instead of " + snapshot.endOffset());
             log.truth.checkCommitted("a backup", SeenRecord.of(all));
             log.truth.checkComplete("a backup", SeenRecord.of(all), snapshot.localStartOffset(), snapshot.endOffset());
         } catch (IOException e) {
@@ -185,7 +216,9 @@ static void scrub(SweptLog log) throws IOException {
         Accesses.file(log, "", false, "crash");
         for (Path directory : log.directories()) {
             if (Files.exists(directory.resolve(log.node.name.toString()))) {
-                Faults.check(Files.readString(directory.resolve("replication-offset-checkpoint")).contains(log.node.name.topic()),
+                Faults.check(
+                        Files.readString(directory.resolve("replication-offset-checkpoint"))
+                                .contains(log.node.name.topic()),
                         "the checkpoint of high watermarks lacks a log of its directory");
             }
         }
@@ -200,19 +233,21 @@ static void scrub(SweptLog log) throws IOException {
     }
 
     private static void expire(SweptLog log) throws Exception {
-retain(log);
-log.other.catchUp();
-log.tier().round();
-}
+        retain(log);
+        log.other.catchUp();
+        log.tier().round();
+    }
 
-private static void compact(SweptLog log, int passes) {
+    private static void compact(SweptLog log, int passes) {
         LogCleaning cleaning = log.node.partition().cleaning();
         try {
             for (int pass = 0; pass < passes && cleaning.dirtyRange() != null; pass++) {
                 cleaning.clean(CLEANING, CleaningPace.FREE);
             }
         } catch (CleaningAbortedException e) {
-            Faults.check(log.truth.mayRefuse || log.truth.deletedBelow > 0 || log.truth.isDamaged, "a compaction gives up: " + e.getMessage());
+            Faults.check(
+                    log.truth.mayRefuse || log.truth.deletedBelow > 0 || log.truth.isDamaged,
+                    "a compaction gives up: " + e.getMessage());
         }
     }
 
@@ -227,7 +262,9 @@ private static void compact(SweptLog log, int passes) {
         int commonEpoch = log.truth.sharedEnd() > SweptLog.COMMITTED_END ? SweptLog.EPOCH : 0;
         log.other.diverge(commonEpoch);
         for (int i = 0; i < 2; i++) {
-            log.other.send(commonEpoch + 1, Writers.record(100 + i, "new" + i, SeenRecord.Fate.KEPT + " ".repeat(paddingBytes + i * 300)));
+            log.other.send(
+                    commonEpoch + 1,
+                    Writers.record(100 + i, "new" + i, SeenRecord.Fate.KEPT + " ".repeat(paddingBytes + i * 300)));
         }
     }
 
@@ -252,8 +289,13 @@ private static void compact(SweptLog log, int passes) {
         log.truth.mayRefuse = true;
         log.truth.isClosing = true;
         Path from = log.node.partition().log().directory().getParent();
-        Path to = log.directories().stream().filter(directory -> !directory.equals(from)).findAny().orElseThrow();
+        Path to = log.directories().stream()
+                .filter(directory -> !directory.equals(from))
+                .findAny()
+                .orElseThrow();
         Errors error = log.node.partitions.move(log.node.name, to);
-        log.judges.add(() -> Faults.check(log.node.isStopped || log.node.partition().log().directory().startsWith(to), NOT_MOVED + ", with the answer " + error));
+        log.judges.add(() -> Faults.check(
+                log.node.isStopped || log.node.partition().log().directory().startsWith(to),
+                NOT_MOVED + ", with the answer " + error));
     }
 }

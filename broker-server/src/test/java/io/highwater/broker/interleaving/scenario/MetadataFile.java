@@ -13,6 +13,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+
 /** The metadata topic of tiered storage as one file, so that it is copied and restarted with the node's folder. */
 final class MetadataFile implements MetadataTopic {
     /** While it is set, no segment can be copied or deleted. */
@@ -35,7 +36,8 @@ final class MetadataFile implements MetadataTopic {
             throw new IOException("no leader");
         }
         Accesses.file(file, "", true, "MetadataFile.append");
-        Files.write(file, List.of(HexFormat.of().formatHex(value)), StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        Files.write(
+                file, List.of(HexFormat.of().formatHex(value)), StandardOpenOption.CREATE, StandardOpenOption.APPEND);
         return lines().size() - 1L;
     }
 
@@ -43,7 +45,10 @@ final class MetadataFile implements MetadataTopic {
     public MetadataTopic.Read read(int partition, long offset) throws IOException {
         Accesses.file(file, "", false, "MetadataFile.read");
         List<String> lines = lines();
-        SimpleRecord[] records = lines.stream().skip(offset).map(line -> new SimpleRecord(HexFormat.of().parseHex(line))).toArray(SimpleRecord[]::new);
+        SimpleRecord[] records = lines.stream()
+                .skip(offset)
+                .map(line -> new SimpleRecord(HexFormat.of().parseHex(line)))
+                .toArray(SimpleRecord[]::new);
         return new MetadataTopic.Read(MemoryRecords.withRecords(offset, Compression.NONE, records), lines.size());
     }
 

@@ -1,12 +1,14 @@
 package io.highwater.broker.interleaving.scenario;
 
+import static org.apache.kafka.common.IsolationLevel.READ_COMMITTED;
+
 import io.highwater.broker.interleaving.judge.Faults;
 import io.highwater.broker.interleaving.judge.SeenRecord;
 import io.highwater.broker.partition.OffsetOutcome;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
-import static org.apache.kafka.common.IsolationLevel.READ_COMMITTED;
+
 /** Bounds of reads that move while no segment changes. */
 final class MovingBounds {
     /** The first record of the open transaction, which follows the four uncommitted ones. */
@@ -67,6 +69,8 @@ final class MovingBounds {
 
     /** Only a leader answers, and that has the new record. */
     private static void checkEnd(String request, Errors error, long offset) {
-        Faults.check(error != Errors.NONE || offset == SweptLog.COMMITTED_END + 1, request + " gets offset " + offset + " from before the election");
+        Faults.check(
+                error != Errors.NONE || offset == SweptLog.COMMITTED_END + 1,
+                request + " gets offset " + offset + " from before the election");
     }
 }

@@ -2,6 +2,7 @@ package io.highwater.broker.interleaving.scenario;
 
 import java.util.Collections;
 import java.util.Set;
+
 /**
  * What one thread does, and judges.
  *

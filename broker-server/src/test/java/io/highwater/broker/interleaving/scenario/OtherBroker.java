@@ -13,6 +13,7 @@ import java.util.function.LongFunction;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+
 /** Broker 2: the node's follower, and after an election its leader. */
 final class OtherBroker {
     private final SweptNode node;
@@ -27,11 +28,14 @@ final class OtherBroker {
     /** Says that it has all records, which commits them. */
     void catchUp() {
         int epoch = node.leaderEpoch();
-long end = node.partition().logEndOffset();
-if (!truth.isDeposed && epoch == node.leaderEpoch()) {
+        long end = node.partition().logEndOffset();
+        if (!truth.isDeposed && epoch == node.leaderEpoch()) {
             truth.replicatedEnd = Math.max(truth.replicatedEnd, end);
             var follower = new FetchSpec.Follower(SweptNode.OTHER, SweptNode.BROKER_EPOCH, 0, false);
-            node.partition().fetch(new FetchSpec(end, 1, true, epoch, -1, Isolation.LOG_END, true, follower)).slice().release();
+            node.partition()
+                    .fetch(new FetchSpec(end, 1, true, epoch, -1, Isolation.LOG_END, true, follower))
+                    .slice()
+                    .release();
             Tasks.finish();
         }
     }
@@ -50,7 +54,9 @@ if (!truth.isDeposed && epoch == node.leaderEpoch()) {
 
     /** Sends one committed record, once the node has truncated. */
     void send(int epoch, SimpleRecord record) {
-        answer(offset -> new LeaderAnswer(null, offset + 1, 0, null), offset -> MemoryRecords.withRecords(offset, Compression.NONE, epoch, record));
+        answer(
+                offset -> new LeaderAnswer(null, offset + 1, 0, null),
+                offset -> MemoryRecords.withRecords(offset, Compression.NONE, epoch, record));
     }
 
     /** Its log starts beyond the end of the node's, which therefore begins anew. */
@@ -67,7 +73,10 @@ if (!truth.isDeposed && epoch == node.leaderEpoch()) {
     private void answer(LongFunction<LeaderAnswer> answer, LongFunction<MemoryRecords> records) {
         FollowerSide side = node.partition().followerSide();
         FetchPosition asked = isCutOff ? null : side.next();
-        isCutOff = asked == null || Tasks.await(side.onAnswer(asked, answer.apply(asked.fetchOffset()), records.apply(asked.fetchOffset()))) != FetcherAction.GO_ON;
+        isCutOff = asked == null
+                || Tasks.await(side.onAnswer(
+                                asked, answer.apply(asked.fetchOffset()), records.apply(asked.fetchOffset())))
+                        != FetcherAction.GO_ON;
         Tasks.finish();
     }
 }

@@ -24,20 +24,21 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
+import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
 import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
+import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
-import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
-import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
-import org.apache.kafka.common.message.FetchResponseData.PartitionData;
-import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
-import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
-import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
+
 /** Consumers and the follower, at the real handlers of Fetch and ListOffsets. Each response is judged. */
 final class Readers {
     private static final int MAX_BYTES = 1 << 20;
@@ -59,10 +60,21 @@ final class Readers {
         this.truth = truth;
         LongWork work = new LongWork(memory);
         searches = new AbortSearches(work, node.disk);
-        var throttle = new ReplicationThrottle(-1, () -> ReplicationThrottle.UNLIMITED, topic -> null, ThrottledCopies.NONE, 1, 1_000, node.clock);
+        var throttle = new ReplicationThrottle(
+                -1, () -> ReplicationThrottle.UNLIMITED, topic -> null, ThrottledCopies.NONE, 1, 1_000, node.clock);
         fetches = new FetchHandler(
-                new FetchServices(node.partitions, node::image, node.clock, node.disk, searches, () -> MAX_BYTES, ReadReplicas.leadersOnly(), throttle,
-                        new TrafficMetrics(), SweptNode.METRICS.waits(), EventLoop::current),
+                new FetchServices(
+                        node.partitions,
+                        node::image,
+                        node.clock,
+                        node.disk,
+                        searches,
+                        () -> MAX_BYTES,
+                        ReadReplicas.leadersOnly(),
+                        throttle,
+                        new TrafficMetrics(),
+                        SweptNode.METRICS.waits(),
+                        EventLoop::current),
                 new FetchSessions(1, memory.pool(Pool.FETCH_SESSIONS), node.clock::monotonicMs),
                 new FollowerLinks());
         offsets = new ListOffsetsHandler(node.partitions, node.disk, work);
@@ -88,13 +100,13 @@ final class Readers {
     }
 
     /** The follower's response waits in its socket until the result is run. */
-Runnable replicateSlowly(long offset) {
-FetchRequestData request = ofFollower(offset);
-FetchResponseData response = Tasks.await(send(request));
-return () -> judge(request, response);
-}
+    Runnable replicateSlowly(long offset) {
+        FetchRequestData request = ofFollower(offset);
+        FetchResponseData response = Tasks.await(send(request));
+        return () -> judge(request, response);
+    }
 
-void waitAsConsumer(int minBytes) {
+    void waitAsConsumer(int minBytes) {
         park(ofConsumer(truth.replicatedEnd, IsolationLevel.READ_COMMITTED), minBytes);
     }
 
@@ -111,8 +123,11 @@ void waitAsConsumer(int minBytes) {
 
     void waitInSession() {
         FetchRequestData alone = ofFollower(truth.replicatedEnd);
-        Future<FetchResponseData> response = send(inSession().setMaxWaitMs(WAIT_MS).setMinBytes(1));
-        response.onSuccess(news -> Faults.check(!news.responses().isEmpty() || truth.mayRefuse, "a follower's fetch is answered early and without news"));
+        Future<FetchResponseData> response =
+                send(inSession().setMaxWaitMs(WAIT_MS).setMinBytes(1));
+        response.onSuccess(news -> Faults.check(
+                !news.responses().isEmpty() || truth.mayRefuse,
+                "a follower's fetch is answered early and without news"));
         watch(response, alone, 1);
     }
 
@@ -124,7 +139,10 @@ void waitAsConsumer(int minBytes) {
     /** The record at that offset must be found by its time. */
     void findByTime(long offset) {
         ListOffsetsPartitionResponse found = listOffset(Writers.timestampOf(offset));
-        Faults.check(found.errorCode() != 0 || found.offset() == offset || truth.owed(offset, offset + 1).isEmpty(),
+        Faults.check(
+                found.errorCode() != 0
+                        || found.offset() == offset
+                        || truth.owed(offset, offset + 1).isEmpty(),
                 "a search by time finds offset " + found.offset() + " instead of " + offset);
     }
 
@@ -134,13 +152,23 @@ void waitAsConsumer(int minBytes) {
         long end = listOffset(ListOffsetsRequest.LATEST_TIMESTAMP).offset();
         Faults.check(end <= truth.replicatedEnd || truth.isDeposed, "the latest offset " + end + " is not committed");
         long newest = listOffset(ListOffsetsRequest.MAX_TIMESTAMP).offset();
-        Faults.check(newest < truth.replicatedEnd || truth.isDeposed, "the newest record, at " + newest + ", is not committed");
+        Faults.check(
+                newest < truth.replicatedEnd || truth.isDeposed,
+                "the newest record, at " + newest + ", is not committed");
     }
 
     ListOffsetsPartitionResponse listOffset(long timestamp) {
         var body = new ListOffsetsRequestData().setReplicaId(ListOffsetsRequest.CONSUMER_REPLICA_ID);
-        body.topics().add(new ListOffsetsTopic().setName(node.name.topic()).setPartitions(List.of(new ListOffsetsPartition().setTimestamp(timestamp))));
-        var found = Tasks.await(EventLoop.handle(ListOffsetsResponseData.class, () -> offsets.handle(request(body), body))).topics().get(0).partitions().get(0);
+        body.topics()
+                .add(new ListOffsetsTopic()
+                        .setName(node.name.topic())
+                        .setPartitions(List.of(new ListOffsetsPartition().setTimestamp(timestamp))));
+        var found = Tasks.await(
+                        EventLoop.handle(ListOffsetsResponseData.class, () -> offsets.handle(request(body), body)))
+                .topics()
+                .get(0)
+                .partitions()
+                .get(0);
         truth.checkError("ListOffsets", Errors.forCode(found.errorCode()), found.offset());
         return found;
     }
@@ -154,7 +182,12 @@ void waitAsConsumer(int minBytes) {
         checksOfWaits.add(() -> {
             if (!response.isComplete()) {
                 Fetched now = fetch(withoutWait);
-                Faults.check(now.batches().stream().mapToInt(RecordBatch::sizeInBytes).sum() < minBytes, "a fetch sleeps through a write");
+                Faults.check(
+                        now.batches().stream()
+                                        .mapToInt(RecordBatch::sizeInBytes)
+                                        .sum()
+                                < minBytes,
+                        "a fetch sleeps through a write");
                 Faults.check(now.error() == Errors.NONE, "a fetch sleeps although it would get " + now.error());
             }
         });
@@ -164,7 +197,7 @@ void waitAsConsumer(int minBytes) {
     private Fetched fetch(FetchRequestData request) {
         Future<FetchResponseData> response = send(request);
         if (!response.isComplete()) {
-Faults.check(truth.isTiered, "an offset counts as remote without tiered storage");
+            Faults.check(truth.isTiered, "an offset counts as remote without tiered storage");
             node.clock.advance(WAIT_MS);
         }
         return judge(request, Tasks.await(response));
@@ -173,7 +206,9 @@ Faults.check(truth.isTiered, "an offset counts as remote without tiered storage"
     private Fetched judge(FetchRequestData request, FetchResponseData response) {
         Faults.check(response.errorCode() == 0, "a fetch gets " + Errors.forCode(response.errorCode()));
         FetchPartition asked = request.topics().get(0).partitions().get(0);
-        PartitionData data = response.responses().isEmpty() ? new PartitionData() : response.responses().get(0).partitions().get(0);
+        PartitionData data = response.responses().isEmpty()
+                ? new PartitionData()
+                : response.responses().get(0).partitions().get(0);
         Fetched fetched = Fetched.receive(asked.fetchOffset(), data);
         if (request.replicaState().replicaId() == SweptNode.OTHER) {
             fetched.judgeAsFollower(truth, asked.currentLeaderEpoch());
@@ -193,7 +228,8 @@ Faults.check(truth.isTiered, "an offset counts as remote without tiered storage"
     }
 
     private FetchRequestData inSession() {
-        FetchRequestData request = ofFollower(truth.replicatedEnd).setSessionId(sessionId).setSessionEpoch(sessionEpoch++);
+        FetchRequestData request =
+                ofFollower(truth.replicatedEnd).setSessionId(sessionId).setSessionEpoch(sessionEpoch++);
         return sessionId == 0 ? request : request.setTopics(List.of());
     }
 
@@ -202,11 +238,20 @@ Faults.check(truth.isTiered, "an offset counts as remote without tiered storage"
     }
 
     private static FetchRequestData ofFollower(long offset) {
-        return of(new FetchPartition().setFetchOffset(offset).setCurrentLeaderEpoch(SweptLog.EPOCH).setLogStartOffset(0).setHighWatermark(offset))
-                .setReplicaState(new FetchRequestData.ReplicaState().setReplicaId(SweptNode.OTHER).setReplicaEpoch(SweptNode.BROKER_EPOCH));
+        return of(new FetchPartition()
+                        .setFetchOffset(offset)
+                        .setCurrentLeaderEpoch(SweptLog.EPOCH)
+                        .setLogStartOffset(0)
+                        .setHighWatermark(offset))
+                .setReplicaState(new FetchRequestData.ReplicaState()
+                        .setReplicaId(SweptNode.OTHER)
+                        .setReplicaEpoch(SweptNode.BROKER_EPOCH));
     }
 
     private static FetchRequestData of(FetchPartition partition) {
-        return new FetchRequestData().setTopics(List.of(new FetchTopic().setTopicId(SweptNode.TOPIC_ID).setPartitions(List.of(partition.setPartitionMaxBytes(MAX_BYTES)))));
+        return new FetchRequestData()
+                .setTopics(List.of(new FetchTopic()
+                        .setTopicId(SweptNode.TOPIC_ID)
+                        .setPartitions(List.of(partition.setPartitionMaxBytes(MAX_BYTES)))));
     }
 }

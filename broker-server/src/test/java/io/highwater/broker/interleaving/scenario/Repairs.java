@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MutableRecordBatch;
+
 /** Damages a batch of the second segment, and has it repaired from the other broker. */
 final class Repairs {
     /** Within the records of the third batch. */
@@ -24,7 +25,9 @@ final class Repairs {
         List<MutableRecordBatch> good = FolderCopy.of(folder).batches();
         log.node.peerLog = offset -> {
             ByteBuffer bytes = ByteBuffer.allocate(8 << 10);
-            good.stream().filter(batch -> batch.lastOffset() >= offset && batch.lastOffset() < log.truth.replicatedEnd).forEach(batch -> batch.writeTo(bytes));
+            good.stream()
+                    .filter(batch -> batch.lastOffset() >= offset && batch.lastOffset() < log.truth.replicatedEnd)
+                    .forEach(batch -> batch.writeTo(bytes));
             return PeerLog.Read.of(0, log.truth.replicatedEnd, MemoryRecords.readableRecords(bytes.flip()));
         };
         Path segment = folder.resolve(String.format(Locale.ROOT, "%020d.log", SweptLog.SECOND_SEGMENT));
@@ -32,8 +35,13 @@ final class Repairs {
             file.seek(DAMAGED_BYTE);
             file.write(0xff);
         }
-        log.truth.isDamaged = true; log.node.mayHandOver = true;
-        log.node.partition().log().checks().check(SweptLog.SECOND_SEGMENT, SegmentReader.throughCache(SegmentReader.Pace.FREE));
+        log.truth.isDamaged = true;
+        log.node.mayHandOver = true;
+        log.node
+                .partition()
+                .log()
+                .checks()
+                .check(SweptLog.SECOND_SEGMENT, SegmentReader.throughCache(SegmentReader.Pace.FREE));
         Faults.check(!log.node.partition().log().damage().isEmpty(), "the damage is not found");
         log.judges.add(() -> finish(log));
     }

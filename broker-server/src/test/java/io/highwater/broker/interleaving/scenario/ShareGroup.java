@@ -32,16 +32,18 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ShareFetchRequestData;
-import org.apache.kafka.common.message.ShareFetchResponseData;
-import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.message.ShareFetchRequestData.AcknowledgementBatch;
 import org.apache.kafka.common.message.ShareFetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.ShareFetchRequestData.FetchTopic;
+import org.apache.kafka.common.message.ShareFetchResponseData;
 import org.apache.kafka.common.message.ShareFetchResponseData.AcquiredRecords;
 import org.apache.kafka.common.message.ShareFetchResponseData.PartitionData;
+import org.apache.kafka.common.protocol.Errors;
+
 /** A {@code read_committed} share group at the real handler. Its stored state starts in the second segment. */
 final class ShareGroup {
-    private static final ShareSettings SETTINGS = new ShareSettings(new DeliveryLimits(5, 1_000, 30_000, true, false), Isolation.LAST_STABLE_OFFSET, "earliest", "", false);
+    private static final ShareSettings SETTINGS = new ShareSettings(
+            new DeliveryLimits(5, 1_000, 30_000, true, false), Isolation.LAST_STABLE_OFFSET, "earliest", "", false);
     private static final SharePartitionId ID = new SharePartitionId("group", SweptNode.TOPIC_ID, 0);
     private static final byte ACCEPT = 1;
 
@@ -58,12 +60,29 @@ final class ShareGroup {
         truth = log.truth;
         SweptNode node = log.node;
         MemoryBudget memory = log.readers.memory;
-        var services = new ShareServices(group -> SETTINGS, this::ask, null, node.disk, node.clock, node.clock, new ShareMetrics(), new RefusedStates(),
-                memory.pool(Pool.SHARE_DELIVERIES), memory.pool(Pool.SHARE_LOADS), new OffsetAnswers());
+        var services = new ShareServices(
+                group -> SETTINGS,
+                this::ask,
+                null,
+                node.disk,
+                node.clock,
+                node.clock,
+                new ShareMetrics(),
+                new RefusedStates(),
+                memory.pool(Pool.SHARE_DELIVERIES),
+                memory.pool(Pool.SHARE_LOADS),
+                new OffsetAnswers());
         SharePartitions shared = new SharePartitions(services);
         node.listeners.add(shared);
-        handler = ShareHandlers.fetch(new ShareFetchServices(node.partitions, shared, new ShareSessions(10, memory.pool(Pool.SHARE_SESSIONS)), services,
-                log.readers.searches, node::image, () -> 1 << 20, EventLoop::current));
+        handler = ShareHandlers.fetch(new ShareFetchServices(
+                node.partitions,
+                shared,
+                new ShareSessions(10, memory.pool(Pool.SHARE_SESSIONS)),
+                services,
+                log.readers.searches,
+                node::image,
+                () -> 1 << 20,
+                EventLoop::current));
     }
 
     Member join() {
@@ -85,18 +104,25 @@ final class ShareGroup {
             Faults.check(!isAwaited || delivered.size() == before, "a share fetch sleeps although there are records");
             truth.checkComplete("a share group", delivered, SweptLog.SECOND_SEGMENT, Long.MAX_VALUE);
         }
-        accepted.forEach(offset -> Faults.check(isFinished(offset), "the acknowledgement of offset " + offset + " is confirmed, but not stored"));
+        accepted.forEach(offset -> Faults.check(
+                isFinished(offset), "the acknowledgement of offset " + offset + " is confirmed, but not stored"));
     }
 
     private boolean isFinished(long offset) {
-        return offset < stored.startOffset() || stored.batches().stream().anyMatch(batch -> batch.firstOffset() <= offset && offset <= batch.lastOffset() && batch.state().isFinished());
+        return offset < stored.startOffset()
+                || stored.batches().stream()
+                        .anyMatch(batch -> batch.firstOffset() <= offset
+                                && offset <= batch.lastOffset()
+                                && batch.state().isFinished());
     }
 
     private CompletableFuture<ShareState> ask(StateRequest request, ShareState state) {
-        return CompletableFuture.supplyAsync(() -> {
-            stored = request == StateRequest.WRITE ? state : stored;
-            return stored;
-        }, task -> Tasks.add(coordinator, task, false));
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    stored = request == StateRequest.WRITE ? state : stored;
+                    return stored;
+                },
+                task -> Tasks.add(coordinator, task, false));
     }
 
     /** Accepts with each fetch what the last one has acquired. */
@@ -113,11 +139,19 @@ final class ShareGroup {
 
         void fetch() {
             FetchPartition partition = new FetchPartition();
-            acquired.forEach(range -> partition.acknowledgementBatches().add(
-                    new AcknowledgementBatch().setFirstOffset(range.firstOffset()).setLastOffset(range.lastOffset()).setAcknowledgeTypes(List.of(ACCEPT))));
+            acquired.forEach(range -> partition
+                    .acknowledgementBatches()
+                    .add(new AcknowledgementBatch()
+                            .setFirstOffset(range.firstOffset())
+                            .setLastOffset(range.lastOffset())
+                            .setAcknowledgeTypes(List.of(ACCEPT))));
             FetchTopic topic = new FetchTopic().setTopicId(SweptNode.TOPIC_ID);
             topic.partitions().add(partition);
-            ShareFetchRequestData request = request(epoch++).setMaxWaitMs(500).setMinBytes(1).setMaxRecords(100).setBatchSize(100);
+            ShareFetchRequestData request = request(epoch++)
+                    .setMaxWaitMs(500)
+                    .setMinBytes(1)
+                    .setMaxRecords(100)
+                    .setBatchSize(100);
             request.topics().add(topic);
             send(request);
         }
@@ -137,7 +171,10 @@ final class ShareGroup {
         }
 
         private ShareFetchRequestData request(int sessionEpoch) {
-            return new ShareFetchRequestData().setGroupId(ID.group()).setMemberId(id).setShareSessionEpoch(sessionEpoch);
+            return new ShareFetchRequestData()
+                    .setGroupId(ID.group())
+                    .setMemberId(id)
+                    .setShareSessionEpoch(sessionEpoch);
         }
 
         private void send(ShareFetchRequestData request) {
@@ -147,7 +184,9 @@ final class ShareGroup {
                     .onFailure(Faults::add)
                     .onSuccess(response -> Faults.guard(() -> {
                         isWaiting = false;
-                        Faults.check(response.errorCode() == 0, "a share fetch gets " + Errors.forCode(response.errorCode()));
+                        Faults.check(
+                                response.errorCode() == 0,
+                                "a share fetch gets " + Errors.forCode(response.errorCode()));
                         response.responses().forEach(topic -> topic.partitions().forEach(this::take));
                     }));
         }
@@ -160,11 +199,15 @@ final class ShareGroup {
             acquired = data.acquiredRecords();
             Fetched fetched = Fetched.receive(-1, new FetchResponseData.PartitionData().setRecords(data.records()));
             held = SeenRecord.of(fetched.batches()).stream()
-                    .filter(record -> acquired.stream().anyMatch(range -> range.firstOffset() <= record.offset() && record.offset() <= range.lastOffset()))
+                    .filter(record -> acquired.stream()
+                            .anyMatch(range ->
+                                    range.firstOffset() <= record.offset() && record.offset() <= range.lastOffset()))
                     .toList();
             Truth.checkNotAborted("a share consumer", held);
             truth.checkCommitted("a share consumer", held);
-            Faults.check(Collections.disjoint(delivered, held), "a record is delivered twice, although nobody has released it");
+            Faults.check(
+                    Collections.disjoint(delivered, held),
+                    "a record is delivered twice, although nobody has released it");
             delivered.addAll(held);
         }
     }

@@ -16,16 +16,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.apache.kafka.common.metadata.PartitionRecord;
+import org.apache.kafka.common.metadata.TopicRecord;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.utils.Utils;
-import org.apache.kafka.common.metadata.PartitionRecord;
-import org.apache.kafka.common.metadata.TopicRecord;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.MetadataProvenance;
-import org.apache.kafka.common.record.internal.Record;
+
 /** A coordinator on a real replica. It has confirmed one write, and another waits for the follower. */
 final class SweptCoordinator implements Fixture {
     private static final String METADATA = "metadata";
@@ -38,16 +38,21 @@ final class SweptCoordinator implements Fixture {
             Operation.of("depose-coordinator-first", swept -> swept.depose(false), METADATA),
             Operation.of("follow", SweptCoordinator::follow, FETCHER),
             Operation.of("reelect", SweptCoordinator::lead, METADATA, FETCHER),
-            Operation.of("depose-and-return", swept -> {
-                swept.depose(true);
-                swept.follow();
-                swept.lead();
-            }, METADATA, FETCHER));
+            Operation.of(
+                    "depose-and-return",
+                    swept -> {
+                        swept.depose(true);
+                        swept.follow();
+                        swept.lead();
+                    },
+                    METADATA,
+                    FETCHER));
 
     /** Kafka's coordinators take their timestamps from the machine's clock. */
-private static final Map<String, String> SETTINGS = Map.of("segment.index.bytes", "512", "max.message.bytes", "4096", "message.timestamp.type", "LogAppendTime");
+    private static final Map<String, String> SETTINGS = Map.of(
+            "segment.index.bytes", "512", "max.message.bytes", "4096", "message.timestamp.type", "LogAppendTime");
 
-/** Of a type that a load skips. */
+    /** Of a type that a load skips. */
     private static final byte[] UNKNOWN_KEY = {99, 99};
 
     private final Truth truth = new Truth();
@@ -64,13 +69,20 @@ private static final Map<String, String> SETTINGS = Map.of("segment.index.bytes"
     SweptCoordinator(CoordinatorKind kind, Path home) throws Exception {
         node = new SweptNode(List.of(home), kind.topic, SETTINGS, RemoteLogs.NONE);
         other = new OtherBroker(node, truth);
-        started = kind.start(new LocalStateTopic(node.partitions, kind.topic, (id, producer, epoch, asked, adds) -> Future.failedFuture("no write is in a transaction")));
+        started = kind.start(new LocalStateTopic(
+                node.partitions,
+                kind.topic,
+                (id, producer, epoch, asked, adds) -> Future.failedFuture("no write is in a transaction")));
         Coordinators coordinators = new Coordinators();
         coordinators.add(started.coordinator());
         node.listeners.add(coordinators);
-        MetadataDelta delta = new MetadataDelta.Builder().setImage(MetadataImage.EMPTY).build();
+        MetadataDelta delta =
+                new MetadataDelta.Builder().setImage(MetadataImage.EMPTY).build();
         delta.replay(new TopicRecord().setName(kind.topic).setTopicId(SweptNode.TOPIC_ID));
-        delta.replay(new PartitionRecord().setTopicId(SweptNode.TOPIC_ID).setPartitionId(0).setReplicas(List.of(SweptNode.ID)));
+        delta.replay(new PartitionRecord()
+                .setTopicId(SweptNode.TOPIC_ID)
+                .setPartitionId(0)
+                .setReplicas(List.of(SweptNode.ID)));
         started.coordinator().onMetadataUpdate(delta, delta.apply(new MetadataProvenance(0, 0, 0, true)));
         node.elect(SweptNode.ID, 0);
         write("first-id");
@@ -127,11 +139,14 @@ private static final Map<String, String> SETTINGS = Map.of("segment.index.bytes"
         }
         Faults.check(waiting.isEmpty(), "a write waits until its timeout");
         Map<Long, String> keys = new HashMap<>();
-        for (RecordBatch batch : FolderCopy.of(node.partition().log().directory()).batches()) {
+        for (RecordBatch batch :
+                FolderCopy.of(node.partition().log().directory()).batches()) {
             batch.forEach(record -> keys.put(record.offset(), Utils.utf8(record.key())));
         }
         confirmed.forEach((id, replicatedEnd) -> Faults.check(
-                keys.entrySet().stream().anyMatch(key -> key.getKey() < replicatedEnd && key.getValue().contains(id)),
+                keys.entrySet().stream()
+                        .anyMatch(key ->
+                                key.getKey() < replicatedEnd && key.getValue().contains(id)),
                 "the write of " + id + " is confirmed, but was truncated or not replicated"));
     }
 

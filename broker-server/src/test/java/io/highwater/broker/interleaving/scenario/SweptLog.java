@@ -1,14 +1,11 @@
 package io.highwater.broker.interleaving.scenario;
 
-import java.util.concurrent.RejectedExecutionException;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import io.highwater.broker.interleaving.schedule.JdkSubstitutes;
-import io.highwater.broker.partition.Partition;
 import io.highwater.broker.interleaving.judge.Faults;
 import io.highwater.broker.interleaving.judge.SeenRecord;
 import io.highwater.broker.interleaving.judge.Truth;
+import io.highwater.broker.interleaving.schedule.JdkSubstitutes;
 import io.highwater.broker.interleaving.schedule.Tasks;
+import io.highwater.broker.partition.Partition;
 import io.highwater.broker.partition.RemoteLogs;
 import io.highwater.broker.replicas.OpenFiles;
 import io.highwater.storage.damage.Damage;
@@ -16,16 +13,20 @@ import io.highwater.storage.damage.DamageWatcher;
 import io.highwater.storage.dir.FileTree;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.RejectedExecutionException;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.jspecify.annotations.Nullable;
+
 /** A node that has just started, and leads a log of five small segments whose end is not committed. */
 final class SweptLog implements Fixture {
     static final int EPOCH = 2;
@@ -59,12 +60,12 @@ final class SweptLog implements Fixture {
 
     boolean checksEveryRead;
 
-/** Each reads a response that still waits in a socket. */
-final Deque<Runnable> unread = new ArrayDeque<>();
+    /** Each reads a response that still waits in a socket. */
+    final Deque<Runnable> unread = new ArrayDeque<>();
 
     private final Template template;
-private final @Nullable SweptTier tier;
-private @Nullable ShareGroup shares;
+    private final @Nullable SweptTier tier;
+    private @Nullable ShareGroup shares;
 
     /** Writes the log once, and gives each fixture a copy. */
     static final class Template implements Fixture.Factory<SweptLog> {
@@ -102,15 +103,17 @@ private @Nullable ShareGroup shares;
         private SweptLog write(Path home) throws Exception {
             SweptLog first = new SweptLog(this, home);
             first.start(0, SweptNode.BOTH);
-int half = COMMITTED.indexOf("|r");
-first.writers.write(COMMITTED.substring(0, half));
-if (first.tier != null) {
-first.other.catchUp();
-first.tier.round();
-first.node.disk.runPeriodic("retention");
-Faults.check(first.partition().log().localStartOffset() == LATE_ABORT - 1, "the first two segments are not the remote ones");
-}
-first.writers.write(COMMITTED.substring(half));
+            int half = COMMITTED.indexOf("|r");
+            first.writers.write(COMMITTED.substring(0, half));
+            if (first.tier != null) {
+                first.other.catchUp();
+                first.tier.round();
+                first.node.disk.runPeriodic("retention");
+                Faults.check(
+                        first.partition().log().localStartOffset() == LATE_ABORT - 1,
+                        "the first two segments are not the remote ones");
+            }
+            first.writers.write(COMMITTED.substring(half));
             first.other.catchUp();
             first.node.elect(SweptNode.ID, EPOCH);
             first.writers.write(UNCOMMITTED);
@@ -127,8 +130,8 @@ first.writers.write(COMMITTED.substring(half));
         this.template = template;
         this.home = home;
         truth.isTiered = template.settings.containsKey("remote.storage.enable");
-tier = truth.isTiered ? new SweptTier(home, this::partition) : null;
-node = new SweptNode(directories(), "topic", template.settings, tier == null ? RemoteLogs.NONE : tier);
+        tier = truth.isTiered ? new SweptTier(home, this::partition) : null;
+        node = new SweptNode(directories(), "topic", template.settings, tier == null ? RemoteLogs.NONE : tier);
         writers = new Writers(node, truth);
         readers = new Readers(node, truth);
         other = new OtherBroker(node, truth);
@@ -136,26 +139,30 @@ node = new SweptNode(directories(), "topic", template.settings, tier == null ? R
     }
 
     private Partition partition() {
-return node.partition();
-}
+        return node.partition();
+    }
 
-private void start(int leaderEpoch, List<Integer> replicas) {
-JdkSubstitutes.seedIds(leaderEpoch);
-node.elect(SweptNode.ID, leaderEpoch, replicas);
-if (tier != null) { tier.load(); }
-}
+    private void start(int leaderEpoch, List<Integer> replicas) {
+        JdkSubstitutes.seedIds(leaderEpoch);
+        node.elect(SweptNode.ID, leaderEpoch, replicas);
+        if (tier != null) {
+            tier.load();
+        }
+    }
 
-SweptTier tier() { return Objects.requireNonNull(tier); }
+    SweptTier tier() {
+        return Objects.requireNonNull(tier);
+    }
 
-ShareGroup shares() {
-if (shares == null) {
-shares = new ShareGroup(this);
-judges.add(shares::judge);
-}
-return shares;
-}
+    ShareGroup shares() {
+        if (shares == null) {
+            shares = new ShareGroup(this);
+            judges.add(shares::judge);
+        }
+        return shares;
+    }
 
-List<Path> directories() {
+    List<Path> directories() {
         return template.directories.stream().map(home::resolve).toList();
     }
 
@@ -163,7 +170,7 @@ List<Path> directories() {
         truth.mayRefuse = true;
         truth.isClosing = true;
         Faults.expect(RejectedExecutionException.class.getName());
-node.stop();
+        node.stop();
     }
 
     @Override
@@ -178,12 +185,14 @@ node.stop();
         long end = node.partition().logEndOffset();
         close();
         FolderCopy afterKill = FolderCopy.of(home);
-unread.forEach(Runnable::run);
-Faults.check(OpenFiles.of(node.partitions).count() == 0, "a lease is never returned");
+        unread.forEach(Runnable::run);
+        Faults.check(OpenFiles.of(node.partitions).count() == 0, "a lease is never returned");
         int state = Objects.hash(afterKill, end, truth.owed(0, Long.MAX_VALUE));
         if (Faults.isEmpty() && !template.recovered.contains(state)) {
-            if (!unread.isEmpty()) { afterKill.writeTo(home); }
-judgeRecovery(end);
+            if (!unread.isEmpty()) {
+                afterKill.writeTo(home);
+            }
+            judgeRecovery(end);
             if (Faults.isEmpty()) {
                 template.recovered.add(state);
             }
@@ -214,7 +223,7 @@ judgeRecovery(end);
             next.truth.replicatedEnd = end;
             next.truth.deletedBelow = truth.deletedBelow;
             next.truth.lostFrom = truth.lostFrom;
-            next.start( 2 * node.leaderEpoch(), List.of(SweptNode.ID));
+            next.start(2 * node.leaderEpoch(), List.of(SweptNode.ID));
             long recoveredEnd = next.node.partition().logEndOffset();
             Faults.check(recoveredEnd == end, "a restart moves the log end from " + end + " to " + recoveredEnd);
             next.judgeLog("after a restart, a consumer");

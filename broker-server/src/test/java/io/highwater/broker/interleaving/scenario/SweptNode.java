@@ -56,12 +56,13 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.jspecify.annotations.Nullable;
+
 /** Broker 1 with its real replicas, directories and recovery. It has one partition, which broker 2 has too. */
 final class SweptNode implements ControllerRequests, PartitionEvents, PeerLogs {
     static final int ID = 1;
     static final int OTHER = 2;
     static final List<Integer> BOTH = List.of(ID, OTHER);
-static final long BROKER_EPOCH = 1;
+    static final long BROKER_EPOCH = 1;
     static final Uuid TOPIC_ID = new Uuid(7, 7);
     static final Metrics METRICS = new Metrics(1, TestMetrics.USUAL);
     static final BrokerConfig CONFIG = BrokerConfig.of(Map.of(
@@ -88,10 +89,10 @@ static final long BROKER_EPOCH = 1;
 
     boolean isStopped;
 
-/** Whether it has a reason to ask for another leader. The controller never answers. */
-boolean mayHandOver;
+    /** Whether it has a reason to ask for another leader. The controller never answers. */
+    boolean mayHandOver;
 
-private final Map<String, String> settings;
+    private final Map<String, String> settings;
     private final List<LogDirectory> directories;
     private ClusterImage image = ClusterImage.empty();
     private @Nullable Partition latest;
@@ -123,7 +124,8 @@ private final Map<String, String> settings;
         this.settings = settings;
         for (Path path : paths) {
             if (!Files.exists(path)) {
-                Files.writeString(Files.createDirectories(path).resolve("meta.properties"),
+                Files.writeString(
+                        Files.createDirectories(path).resolve("meta.properties"),
                         "version=1\ncluster.id=cluster\nnode.id=1\ndirectory.id=" + new Uuid(1, paths.indexOf(path)));
             }
         }
@@ -133,7 +135,18 @@ private final Map<String, String> settings;
         partitions = new Partitions(
                 new LiveConfig(CONFIG),
                 this::image,
-                new PartitionServices(ID, clock, clock, disk, VALIDATOR, new ImageMembership(this::image), this, RoleListener.all(listeners), this, METRICS, remote),
+                new PartitionServices(
+                        ID,
+                        clock,
+                        clock,
+                        disk,
+                        VALIDATOR,
+                        new ImageMembership(this::image),
+                        this,
+                        RoleListener.all(listeners),
+                        this,
+                        METRICS,
+                        remote),
                 new RecoveryServices(this, repairs, repairs, new RepairEvents(this), whole -> {}, () -> BROKER_EPOCH),
                 Faults::add);
         var unused = partitions.use(directories);
@@ -158,14 +171,16 @@ private final Map<String, String> settings;
     }
 
     void elect(int leader, int leaderEpoch, List<Integer> replicas) {
-        PartitionView view = TestNode.view(name.topic(), TOPIC_ID, 0, leaderEpoch, leaderEpoch, leader, replicas, Uuid.ZERO_UUID);
+        PartitionView view =
+                TestNode.view(name.topic(), TOPIC_ID, 0, leaderEpoch, leaderEpoch, leader, replicas, Uuid.ZERO_UUID);
         ClusterImage before = image;
         ImageBuilder builder = new ImageBuilder()
                 .offset(before.offset() + 1)
                 .feature(ShareSettings.FEATURE, 1)
                 .topic(new TopicView(name.topic(), TOPIC_ID, List.of(view)))
                 .config(new ConfigResource(ConfigResource.Type.TOPIC, name.topic()), settings);
-        replicas.forEach(id -> builder.broker(new BrokerView(id, BROKER_EPOCH, new Uuid(2, id), false, false, null, Map.of(), List.of())));
+        replicas.forEach(id -> builder.broker(
+                new BrokerView(id, BROKER_EPOCH, new Uuid(2, id), false, false, null, Map.of(), List.of())));
         Accesses.object(this, "image", true, "image");
         image = builder.build();
         List<PartitionChange> changed = List.of(new PartitionChange(before.partition(TOPIC_ID, 0), view));
@@ -173,7 +188,8 @@ private final Map<String, String> settings;
         Tasks.finish();
     }
 
-    void stop() { isStopped = true;
+    void stop() {
+        isStopped = true;
         partitions.close(BROKER_EPOCH);
     }
 
@@ -195,7 +211,8 @@ private final Map<String, String> settings;
 
     @Override
     public void assignDirectory(Uuid topicId, int index, Uuid directoryId) {
-        Faults.check(!directoryId.equals(PartitionView.LOST_DIRECTORY) || mayHandOver, "a good replica is reported as lost");
+        Faults.check(
+                !directoryId.equals(PartitionView.LOST_DIRECTORY) || mayHandOver, "a good replica is reported as lost");
     }
 
     @Override
@@ -217,7 +234,8 @@ private final Map<String, String> settings;
 
     @Override
     public Future<Map<PartitionView, LogExtent>> logEnds(int brokerId, Collection<PartitionView> asked) {
-        return Future.succeededFuture(asked.stream().collect(Collectors.toMap(view -> view, view -> LogExtent.UNKNOWN)));
+        return Future.succeededFuture(
+                asked.stream().collect(Collectors.toMap(view -> view, view -> LogExtent.UNKNOWN)));
     }
 
     @Override

@@ -24,9 +24,12 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.LoggerFactory;
+
 /** Connects the real {@link Tiering}, on a store in a folder, to a node that has no network. */
 final class SweptTier implements RemoteLogs, TieringHost {
-    private static final TieringSettings SETTINGS = new TieringSettings(SweptNode.ID, 60_000, 2, 2, 2, 2, 10, 16 << 20, 1 << 20, Long.MAX_VALUE, Long.MAX_VALUE, 128);
+    private static final TieringSettings SETTINGS = new TieringSettings(
+            SweptNode.ID, 60_000, 2, 2, 2, 2, 10, 16 << 20, 1 << 20, Long.MAX_VALUE, Long.MAX_VALUE, 128);
     private static final long ROUND_DELAY_MS = 100;
 
     private final Supplier<Partition> partition;
@@ -48,20 +51,32 @@ final class SweptTier implements RemoteLogs, TieringHost {
 
     /** Copies and deletes all that is due. */
     void round() {
-        tiering.onReplicaChanged(new TopicIdPartition(SweptNode.TOPIC_ID, partition.get().topicPartition()));
+        tiering.onReplicaChanged(
+                new TopicIdPartition(SweptNode.TOPIC_ID, partition.get().topicPartition()));
         Tasks.fireTimers(ROUND_DELAY_MS);
     }
 
     @Override
-    public CompletableFuture<Optional<RemoteLogs.Records>> read(TopicIdPartition id, SharedLog log, FetchSpec spec, long upperBound, boolean isOptional) {
-        var fetch = new RemoteFetch(spec.fetchOffset(), upperBound, spec.maxBytes(), spec.isolation() == Isolation.LAST_STABLE_OFFSET, isOptional);
-        return tiering.read(id, log, fetch).thenApply(read -> read.map(got -> new RemoteLogs.Records(got.batches(), got.aborted(), got.onTaken(), got.release())));
+    public CompletableFuture<Optional<RemoteLogs.Records>> read(
+            TopicIdPartition id, SharedLog log, FetchSpec spec, long upperBound, boolean isOptional) {
+        var fetch = new RemoteFetch(
+                spec.fetchOffset(),
+                upperBound,
+                spec.maxBytes(),
+                spec.isolation() == Isolation.LAST_STABLE_OFFSET,
+                isOptional);
+        return tiering.read(id, log, fetch)
+                .thenApply(read -> read.map(
+                        got -> new RemoteLogs.Records(got.batches(), got.aborted(), got.onTaken(), got.release())));
     }
 
     @Override
-    public CompletableFuture<OffsetOutcome> find(TopicIdPartition id, SharedLog log, long timestampMs, long endOffset, int timeoutMs) {
+    public CompletableFuture<OffsetOutcome> find(
+            TopicIdPartition id, SharedLog log, long timestampMs, long endOffset, int timeoutMs) {
         return tiering.find(id, log, timestampMs, endOffset, timeoutMs)
-                .thenApply(found -> found.map(first -> new OffsetOutcome(Errors.NONE, first.offset(), first.timestampMs(), first.leaderEpoch())).orElse(OffsetOutcome.NOTHING))
+                .thenApply(found -> found.map(first -> new OffsetOutcome(
+                                Errors.NONE, first.offset(), first.timestampMs(), first.leaderEpoch()))
+                        .orElse(OffsetOutcome.NOTHING))
                 .exceptionally(failure -> OffsetOutcome.refused(Errors.forException(failure)));
     }
 
@@ -90,6 +105,6 @@ final class SweptTier implements RemoteLogs, TieringHost {
 
     @Override
     public void onEvent(TopicPartition name, boolean failed, String text) {
-        org.slf4j.LoggerFactory.getLogger(SweptTier.class).info("{}", text);
+        LoggerFactory.getLogger(SweptTier.class).info("{}", text);
     }
 }

@@ -1,6 +1,7 @@
 package io.highwater.broker.interleaving.scenario;
 
 import io.highwater.broker.interleaving.judge.Faults;
+import io.highwater.broker.interleaving.judge.SeenRecord.Fate;
 import io.highwater.broker.interleaving.judge.Truth;
 import io.highwater.broker.interleaving.schedule.JdkSubstitutes;
 import io.highwater.broker.interleaving.schedule.Tasks;
@@ -21,7 +22,7 @@ import org.apache.kafka.common.record.internal.EndTransactionMarker;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.utils.Utils;
-import io.highwater.broker.interleaving.judge.SeenRecord.Fate;
+
 /** The producers of the partition. They write with {@code acks=all}, and note each acknowledgement when it comes. */
 final class Writers {
     private static final long FIRST_MS = JdkSubstitutes.currentTimeMillis() - 10_000;
@@ -81,12 +82,15 @@ final class Writers {
         for (int sequence = 0; sequence < idempotentOffsets.size(); sequence++) {
             long offset = idempotentOffsets.get(sequence);
             SimpleRecord record = record(offset, "again", Fate.REPLACED.name());
-            produce(MemoryRecords.withIdempotentRecords(Compression.NONE, IDEMPOTENT, EPOCH, sequence, record)).onSuccess(outcome -> {
-                if (offset >= truth.deletedBelow) {
-                    truth.checkError("a resent batch", outcome.error(), offset);
-                    Faults.check(outcome.baseOffset() == -1 || outcome.baseOffset() == offset, "a resent batch is written twice");
-                }
-            });
+            produce(MemoryRecords.withIdempotentRecords(Compression.NONE, IDEMPOTENT, EPOCH, sequence, record))
+                    .onSuccess(outcome -> {
+                        if (offset >= truth.deletedBelow) {
+                            truth.checkError("a resent batch", outcome.error(), offset);
+                            Faults.check(
+                                    outcome.baseOffset() == -1 || outcome.baseOffset() == offset,
+                                    "a resent batch is written twice");
+                        }
+                    });
         }
     }
 
@@ -95,10 +99,17 @@ final class Writers {
         String value = Fate.KEPT + "-" + number + (letter == 'L' ? " ".repeat(SweptLog.SEGMENT_BYTES - 100) : "");
         SimpleRecord kept = record(number, key, value);
         switch (letter) {
-            case 'p', 'L' -> send(MemoryRecords.withRecords(Compression.NONE, kept), offset -> truth.onAcknowledged(offset, value));
-            case 'r' -> send(MemoryRecords.withRecords(Compression.NONE, record(number, "same", Fate.REPLACED.name())), offset -> {});
+            case 'p', 'L' ->
+                send(MemoryRecords.withRecords(Compression.NONE, kept), offset -> truth.onAcknowledged(offset, value));
+            case 'r' ->
+                send(
+                        MemoryRecords.withRecords(Compression.NONE, record(number, "same", Fate.REPLACED.name())),
+                        offset -> {});
             case 'i' -> {
-                send(MemoryRecords.withIdempotentRecords(Compression.NONE, IDEMPOTENT, EPOCH, idempotentOffsets.size(), kept), offset -> truth.onAcknowledged(offset, value));
+                send(
+                        MemoryRecords.withIdempotentRecords(
+                                Compression.NONE, IDEMPOTENT, EPOCH, idempotentOffsets.size(), kept),
+                        offset -> truth.onAcknowledged(offset, value));
                 idempotentOffsets.add(number);
                 lastKept = key;
             }
@@ -111,11 +122,13 @@ final class Writers {
     }
 
     private MemoryRecords transactional(SimpleRecord record) {
-        return MemoryRecords.withTransactionalRecords(Compression.NONE, TRANSACTIONAL, EPOCH, transactionalSequence++, record);
+        return MemoryRecords.withTransactionalRecords(
+                Compression.NONE, TRANSACTIONAL, EPOCH, transactionalSequence++, record);
     }
 
     private void end(ControlRecordType outcome, long number) {
-        MemoryRecords marker = MemoryRecords.withEndTransactionMarker(timestampOf(number), TRANSACTIONAL, EPOCH, new EndTransactionMarker(outcome, 0));
+        MemoryRecords marker = MemoryRecords.withEndTransactionMarker(
+                timestampOf(number), TRANSACTIONAL, EPOCH, new EndTransactionMarker(outcome, 0));
         whenAcknowledged(() -> node.partition().leaderSide().endTransaction(marker, (short) 0, TIMEOUT_MS), offset -> {
             inTransaction.forEach(truth::onAcknowledged);
             inTransaction.clear();
@@ -127,7 +140,9 @@ final class Writers {
     }
 
     private Future<AppendOutcome> produce(MemoryRecords batch) {
-        return node.partition().leaderSide().produce(batch, VerificationGuards.ANY, (short) -1, TIMEOUT_MS, ValidationBudget.unbounded());
+        return node.partition()
+                .leaderSide()
+                .produce(batch, VerificationGuards.ANY, (short) -1, TIMEOUT_MS, ValidationBudget.unbounded());
     }
 
     /** After an error they give up, so that no transaction ends with the marker of the next. */

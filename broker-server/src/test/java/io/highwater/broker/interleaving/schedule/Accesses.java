@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.ReentrantLock;
+
 /**
  * What instrumented code calls before an instruction. All methods have the same parameters: the object, its field if it
  * is one, whether the instruction may change it, and the place. One that would block returns only when it no longer does.
@@ -18,7 +19,9 @@ public final class Accesses {
     private static final ClassValue<Optional<Class<?>>> CONCURRENT = new ClassValue<>() {
         @Override
         protected Optional<Class<?>> computeValue(Class<?> type) {
-            return type.getPackageName().equals("java.util.concurrent") ? Optional.of(type.getNestHost()) : Optional.empty();
+            return type.getPackageName().equals("java.util.concurrent")
+                    ? Optional.of(type.getNestHost())
+                    : Optional.empty();
         }
     };
 

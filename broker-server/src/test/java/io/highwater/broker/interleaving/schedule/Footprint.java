@@ -3,6 +3,7 @@ package io.highwater.broker.interleaving.schedule;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.Map;
+
 /** What a thread has read and written. */
 final class Footprint {
     /** By object and field: whether it was written. */

@@ -1,17 +1,18 @@
 package io.highwater.broker.interleaving.schedule;
 
-import java.util.Random;
-import java.util.UUID;
-import org.apache.kafka.common.Uuid;
 import io.highwater.broker.time.ManualClock;
 import java.io.IOException;
 import java.nio.MappedByteBuffer;
+import java.nio.channels.FileChannel;
+import java.util.Random;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
-import java.nio.channels.FileChannel;
+import org.apache.kafka.common.Uuid;
+
 /** Instrumented code calls these instead of the library methods of the same names. Time passes only in pauses. */
 public final class JdkSubstitutes {
     private static final long WALL_MS = new ManualClock().wallMs();
@@ -78,10 +79,10 @@ public final class JdkSubstitutes {
     }
 
     public static Executor delayedExecutor(long delay, TimeUnit unit) {
-return delayedExecutor(delay, unit, Runnable::run);
-}
+        return delayedExecutor(delay, unit, Runnable::run);
+    }
 
-public static Executor delayedExecutor(long delay, TimeUnit unit, Executor executor) {
+    public static Executor delayedExecutor(long delay, TimeUnit unit, Executor executor) {
         return task -> Tasks.later(unit.toMillis(delay), () -> executor.execute(task));
     }
 
@@ -89,7 +90,8 @@ public static Executor delayedExecutor(long delay, TimeUnit unit, Executor execu
         return future;
     }
 
-    public static <T> CompletableFuture<T> completeOnTimeout(CompletableFuture<T> future, T value, long timeout, TimeUnit unit) {
+    public static <T> CompletableFuture<T> completeOnTimeout(
+            CompletableFuture<T> future, T value, long timeout, TimeUnit unit) {
         return future;
     }
 }

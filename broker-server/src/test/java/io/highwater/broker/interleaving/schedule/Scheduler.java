@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+
 /**
  * Runs two operations on two threads, of which only one runs at a time. The first has the turn until the first stop, then
  * the second until the next, and so on. While the thread with the turn is blocked, the other one runs, but no further than
@@ -23,7 +24,8 @@ public final class Scheduler {
     /** Far more than any operation needs. */
     private static final int MAX_ACCESSES = 500_000;
 
-    private static final ExecutorService SECOND_THREAD = new ThreadPoolExecutor(0, 1, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Threads.named("second-operation"));
+    private static final ExecutorService SECOND_THREAD = new ThreadPoolExecutor(
+            0, 1, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Threads.named("second-operation"));
 
     private static @Nullable Scheduler active;
 
@@ -53,8 +55,11 @@ public final class Scheduler {
         final List<Object> monitors = new ArrayList<>();
 
         BooleanSupplier canGoOn = () -> true;
-        @Nullable Thread thread;
-boolean hasEnded;
+
+        @Nullable
+        Thread thread;
+
+        boolean hasEnded;
         int accesses;
 
         boolean canRun() {
@@ -128,7 +133,8 @@ boolean hasEnded;
         }
     }
 
-    private void perform(Runnable operation) { running.thread = Thread.currentThread();
+    private void perform(Runnable operation) {
+        running.thread = Thread.currentThread();
         try {
             operation.run();
             Tasks.finish();
@@ -140,9 +146,9 @@ boolean hasEnded;
     }
 
     private void chooseThread(String place) {
-if (running.thread != Thread.currentThread()) {
-throw abort("Substitutions must replace the thread that runs " + place);
-}
+        if (running.thread != Thread.currentThread()) {
+            throw abort("Substitutions must replace the thread that runs " + place);
+        }
         if (++running.accesses % MAX_ACCESSES == 0) {
             throw abort("spins while the other thread stands still, at " + place);
         }
@@ -200,8 +206,9 @@ throw abort("Substitutions must replace the thread that runs " + place);
 
     /** The JDK calls back under locks of its own, on which the other thread would block unseen. */
     private static boolean holdsHiddenLock() {
-        return StackWalker.getInstance().walk(frames -> frames.anyMatch(frame -> frame.getMethodName().equals("<clinit>")
-                || (frame.getClassName().startsWith("java.util.concurrent.Co")
-                        && frame.getMethodName().matches("compute.*|merge|bulkRemove"))));
+        return StackWalker.getInstance()
+                .walk(frames -> frames.anyMatch(frame -> frame.getMethodName().equals("<clinit>")
+                        || (frame.getClassName().startsWith("java.util.concurrent.Co")
+                                && frame.getMethodName().matches("compute.*|merge|bulkRemove"))));
     }
 }

@@ -1,10 +1,12 @@
 package io.highwater.broker.interleaving.schedule;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
+
 /** The operations here report their accesses themselves. */
 class SchedulerTest {
     private final List<String> steps = new ArrayList<>();
@@ -47,7 +49,10 @@ class SchedulerTest {
 
     @Test
     void aDeadlockIsReported() {
-        var unused = run(() -> locked(left, "a", () -> locked(right, "b", () -> {})), () -> locked(right, "x", () -> locked(left, "y", () -> {})), "b@1");
+        var unused = run(
+                () -> locked(left, "a", () -> locked(right, "b", () -> {})),
+                () -> locked(right, "x", () -> locked(left, "y", () -> {})),
+                "b@1");
 
         assertThat(failures).containsOnly("deadlock at b");
     }
@@ -66,7 +71,11 @@ class SchedulerTest {
     }
 
     private Scheduler.Result run(Runnable first, Runnable second, String... stops) {
-        return Scheduler.run(first, second, Stream.of(stops).map(Stop::parse).toList(), failure -> failures.add(String.valueOf(failure.getMessage())));
+        return Scheduler.run(
+                first,
+                second,
+                Stream.of(stops).map(Stop::parse).toList(),
+                failure -> failures.add(String.valueOf(failure.getMessage())));
     }
 
     private void write(Object target, String... places) {

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+
 /**
  * The work that the product has handed to other threads. The thread that has caused a task runs it, when it waits or
  * its operation ends. Needs no lock, because only one thread runs at a time.
@@ -53,7 +54,8 @@ public final class Tasks {
 
     /** Runs the timers with at most that delay, and what they cause. */
     public static void fireTimers(long maxDelayMs) {
-        List<Timed> due = TIMED.stream().filter(timed -> timed.delayMs <= maxDelayMs).toList();
+        List<Timed> due =
+                TIMED.stream().filter(timed -> timed.delayMs <= maxDelayMs).toList();
         TIMED.removeAll(due);
         pause(TimeUnit.MILLISECONDS.toNanos(maxDelayMs));
         due.forEach(timed -> timed.work.run());

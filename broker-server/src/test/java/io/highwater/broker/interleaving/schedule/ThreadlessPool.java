@@ -10,6 +10,7 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+
 /** Stands in for each thread pool of the product, and leaves its work to {@link Tasks}. */
 public class ThreadlessPool extends ScheduledThreadPoolExecutor {
     private final Tasks.Lane lane;
@@ -19,11 +20,19 @@ public class ThreadlessPool extends ScheduledThreadPoolExecutor {
         lane = new Tasks.Lane(threads == 1);
     }
 
-    public ThreadlessPool(int core, int max, long idle, TimeUnit unit, BlockingQueue<Runnable> queue, ThreadFactory factory) {
+    public ThreadlessPool(
+            int core, int max, long idle, TimeUnit unit, BlockingQueue<Runnable> queue, ThreadFactory factory) {
         this(max, factory);
     }
 
-    public ThreadlessPool(int core, int max, long idle, TimeUnit unit, BlockingQueue<Runnable> queue, ThreadFactory factory, RejectedExecutionHandler onRejected) {
+    public ThreadlessPool(
+            int core,
+            int max,
+            long idle,
+            TimeUnit unit,
+            BlockingQueue<Runnable> queue,
+            ThreadFactory factory,
+            RejectedExecutionHandler onRejected) {
         this(max, factory);
         setRejectedExecutionHandler(onRejected);
     }

@@ -2,6 +2,7 @@ package io.highwater.broker.interleaving.schedule;
 
 import org.apache.kafka.server.util.timer.Timer;
 import org.apache.kafka.server.util.timer.TimerTask;
+
 /** Stands in for the timer of a coordinator. No timeout passes during a run. */
 public final class ThreadlessTimer implements Timer {
     public ThreadlessTimer(String name) {}
