@@ -55,7 +55,6 @@ final class ShareGroup {
     private final Set<Long> accepted = new HashSet<>();
     private ShareState stored = ShareState.of(ID, 0, 0, new StateUpdate(0, SweptLog.SECOND_SEGMENT, 0, List.of()));
 
-    @SuppressWarnings("NullAway") // the group has no dead-letter queue
     ShareGroup(SweptLog log) {
         truth = log.truth;
         SweptNode node = log.node;

@@ -239,9 +239,13 @@ final class SweptLog implements Fixture {
             Faults.check(truth.isDamaged, "a good log counts as damaged: " + damage.cause());
         }
 
+        /** As for the scrubber, it is only a suspicion until the correction changes something. */
         @Override
         public void onWrongEpochs() {
-            Faults.add("good leader epochs count as wrong");
+            node.disk
+                    .submit(partition().maintenance()::correctEpochs)
+                    .onFailure(Faults::add)
+                    .onSuccess(change -> Faults.check(change == null, "good leader epochs are changed: " + change));
         }
 
         @Override
