@@ -92,8 +92,9 @@ final class DirectoryRoot {
 
     /** Fails unless the store is there. A directory that another plug-in has filled is adopted. */
     void check() throws IOException {
+        boolean wasUsed = wasUsed(); // first, because another thread may be adopting the directory
         if (!Files.isDirectory(uploads()) && !isCopyOfBackups()) {
-            if (wasUsed()) {
+            if (wasUsed) {
                 throw new IOException("the store " + path
                         + " has vanished, is not mounted, cannot be read, or is not the one used before: " + uploads()
                         + " is missing. If the store was replaced on purpose, create that directory");
