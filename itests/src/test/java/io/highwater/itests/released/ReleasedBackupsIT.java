@@ -40,6 +40,10 @@ class ReleasedBackupsIT {
         return Release.withBackups();
     }
 
+    static Stream<Release> releasesThatMarkTopics() throws IOException {
+        return releases().stream().filter(release -> release.has(StoredBackups.MARKED));
+    }
+
     /** All releases mark an unfinished restore in the same way, so one stands for them. */
     static Stream<Arguments> restores() throws IOException {
         return Stream.concat(
@@ -143,6 +147,24 @@ class ReleasedBackupsIT {
 
             assertThat(made.getLong("uploadedBytes")).isLessThan(made.getLong("bytes"));
             assertThat(wholeBackups()).containsExactly(made.getString("id"));
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("releasesThatMarkTopics")
+    void aTopicThatItHasRestoredGetsItsSettingsBack(Release release) throws Exception {
+        try (BuildCluster cluster = StoredBackups.cluster(Build.current(), scratch, "restored")) {
+            Archives.unpack(release.file(StoredBackups.MARKED), cluster.node(1).data());
+            unpackStore(release.file(StoredBackups.MARKED_TIER), StoredBackups.tierOf(scratch, "restored"));
+            String address = cluster.startFirst(Map.of("highwater.cluster.id", StoredBackups.RESTORED_ID))
+                    .address();
+
+            CommandRun finish = CommandRun.of("restore", "--finish", "--json", "--bootstrap-server", address);
+
+            assertThat(succeeded(finish)).contains("\"copy\"");
+            assertThat(StoredBackups.finishedCopy(address))
+                    .isNotEmpty()
+                    .isEqualTo(Files.readAllLines(release.file(StoredBackups.FINISHED_CONTENT)));
         }
     }
 

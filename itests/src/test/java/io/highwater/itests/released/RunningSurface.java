@@ -4,6 +4,7 @@ import static io.highwater.itests.released.BuildCluster.eventually;
 
 import io.highwater.itests.rig.Clients;
 import io.highwater.itests.rig.NodeProcess;
+import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.util.List;
@@ -55,6 +56,12 @@ final class RunningSurface {
     private static final List<String> REFUSED_SEARCHES =
             List.of("from=x", "from=offset&at=x", "from=time&at=x", "partitions=x", "in=x", "limit=x", "cursor=x");
 
+    private static final List<String> REFUSED_FORMS_AND_TIMES =
+            List.of("?as=x", "?as=shown&case=x", "?from=time&since=x", "?until=x", "?until=now&zone=x", "/0/0?part=x");
+
+    /** A setting that came with 0.7, as the routes of {@link #addShownRecordsAndNotes} did. */
+    private static final String SINCE_0_7 = "setting BROKER highwater.group.fast.rebalance.enable BOOLEAN";
+
     private static final String LOCAL_V1 = """
         {"replicas":[{"topic":"copied","partitions":[0],"known":[0]}],"watermarks":[{"topic":"orders","partition":0}],
          "step":{"verb":"look","follower":-1},""";
@@ -100,6 +107,9 @@ final class RunningSurface {
                 }
                 if (hasSearch) {
                     surface.addSearchAndTopicSettings();
+                }
+                if (surface.lines.contains(SINCE_0_7)) {
+                    surface.addShownRecordsAndNotes();
                 }
                 follower.stop();
             }
@@ -164,6 +174,21 @@ final class RunningSurface {
         }
         http.refusal(leader.http("/api/records/orders/0/999"));
         http.refusal(leader.http("/api/settings/none"));
+    }
+
+    private void addShownRecordsAndNotes() throws Exception {
+        await("/api/records/transfers?text=COMMITTED&as=shown&case=ignore", "\"match\":{");
+        await("/api/records/orders?from=time&since=2001-01-01T00:00&until=now&zone=UTC&as=shown", "\"offset\"");
+        http.addFields("/api/records/*/OFFSET?as=shown ", new JsonObject(get("/api/records/orders/0/0?as=shown")));
+        for (String part : List.of("key", "header-0")) {
+            lines.add("part " + part + " " + Json.encode(get("/api/records/orders/0/0?part=" + part)));
+        }
+        for (String query : REFUSED_FORMS_AND_TIMES) {
+            http.refusal(leader.http("/api/records/orders" + query));
+        }
+        await("/api/why?topic=copied", "TOPIC_CREATED");
+        await("/api/why?group=classic-readers", "LAST_COMMITS");
+        step("expire?broker=2"); // it leads nothing, so no ISR changes
     }
 
     private void awaitAnswer(CommandLine commands, String command, String text) {

@@ -1,10 +1,12 @@
 package io.highwater.itests.released;
 
+import io.highwater.broker.backup.store.TopicRestoreMark;
 import io.highwater.itests.rig.NodeProcess;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -27,6 +29,12 @@ final class StoredBackups {
     static final String RESTORED = "restored.zip";
 
     static final String CONTENT = "restored.txt";
+    /** From 0.7 on: that node with the mark of a topic's restore; and the topic's settings once that is finished. */
+    static final String MARKED = "marked.zip";
+
+    static final String MARKED_TIER = "marked-store.zip";
+    static final String FINISHED_CONTENT = "marked-finished.txt";
+
     static final String RESTORED_ID = "UmVzdG9yZWRDbHVzdGVyMQ";
 
     private final Set<String> lines = new TreeSet<>();
@@ -45,7 +53,7 @@ final class StoredBackups {
         return commands.contains("command backup");
     }
 
-    /** Writes the files into {@code archives}, and returns the fields and metrics. Needs a build of 0.6 or later. */
+    /** Writes the files into {@code archives}, and returns the fields and metrics. Needs a build of 0.7 or later. */
     static Set<String> record(Build build, Path archives, Path scratch) throws Exception {
         StoredBackups backups = new StoredBackups(build, archives, scratch);
         backups.restore(backups.backUp());
@@ -73,6 +81,17 @@ final class StoredBackups {
 
     static Path tierOf(Path scratch, String name) {
         return scratch.resolve(name + "-tier");
+    }
+
+    /** The settings of the restored topic, once the broker knows that its mark is gone. */
+    static List<String> finishedCopy(String address) {
+        return BuildCluster.eventually()
+                .until(
+                        () -> StoredContent.of(address, true),
+                        all -> !all.toString().contains(TopicRestoreMark.SETTING))
+                .stream()
+                .filter(line -> line.contains(" copy"))
+                .toList();
     }
 
     private String backUp() throws Exception {
@@ -114,6 +133,14 @@ final class StoredBackups {
                     StoredContent.of(cluster.startFirst(Map.of()).address(), true));
             run("restore --finish", id, "-c", file, "--bootstrap-server", node.address());
             run("restore --topics", "orders", id, "--as", "copy", "-c", file, "--bootstrap-server", node.address());
+            cluster.stopFirst();
+            Archives.pack(node.data(), archives.resolve(MARKED));
+            Archives.pack(tierOf(scratch, "restored"), archives.resolve(MARKED_TIER));
+            run(
+                    "restore --finish",
+                    "--bootstrap-server",
+                    cluster.startFirst(Map.of()).address());
+            Files.write(archives.resolve(FINISHED_CONTENT), finishedCopy(node.address()));
         }
     }
 
