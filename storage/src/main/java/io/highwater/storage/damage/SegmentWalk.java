@@ -1,5 +1,6 @@
 package io.highwater.storage.damage;
 
+import io.highwater.storage.damage.OffsetCase.Verdict;
 import io.highwater.storage.epoch.LeaderEpoch;
 import java.io.IOException;
 import java.util.List;
@@ -11,9 +12,10 @@ import org.jspecify.annotations.Nullable;
  * good batch again. For one walk on one thread.
  *
  * <p>The checksum covers neither the offset nor the epoch of a batch. So a batch that does not continue the one before
- * it is doubted until the next one agrees with it; the last one of a log needs one of the {@link Witnesses}. {@link EpochJudge} does
- * the same for epochs. A gap between good batches is no damage: compaction leaves those, and in a log without gaps a wrong
- * offset always overlaps a neighbour. Offsets that are missing at the end are for {@link SegmentCheck} to judge.
+ * it is pending until the next one decides, see {@link OffsetCase}; the last one of a log needs one of the
+ * {@link Witnesses}. {@link EpochJudge} does the same for epochs. A gap between good batches is no damage: compaction
+ * leaves those, and in a log without gaps a wrong offset always overlaps a neighbour. Offsets that are missing at the
+ * end are for {@link SegmentCheck} to judge.
  */
 public final class SegmentWalk {
     /** The end of a segment that has no successor, and whose log is not open. */
@@ -27,10 +29,10 @@ public final class SegmentWalk {
     /** The end of the last batch whose offsets are trusted. */
     private long trustedOffset;
 
-    private @Nullable StoredBatch doubted;
+    private @Nullable StoredBatch pending;
 
     /** Whether something was wrong since that batch, which explains a gap. */
-    private boolean isBehindFlaw;
+    private boolean followsFlaw;
 
     /** Gets batches and damage in the order of the file. */
     public interface Visitor {
@@ -105,7 +107,7 @@ public final class SegmentWalk {
 
     /** Whether only what a truncation or a preallocation has left follows. */
     private boolean isEndAt(int position) throws IOException {
-        long offset = doubted == null ? trustedOffset : doubted.endOffset();
+        long offset = pending == null ? trustedOffset : pending.endOffset();
         return bytes.isTruncatedAt(position)
                 || ((offset == endOffset
                                 || (endOffset == UNKNOWN_END && witnesses.ends().contains(offset)))
@@ -113,61 +115,47 @@ public final class SegmentWalk {
     }
 
     private void judge(StoredBatch batch, EpochJudge epochs) throws IOException {
-        StoredBatch before = doubted;
-        long room = batch.firstOffset() - trustedOffset;
-        boolean isInGap = before != null && batch.endOffset() <= before.firstOffset();
-        if (!isInRange(batch) || (before != null && room < before.offsetCount() && !isInGap)) {
-            if (before != null && isFar(before)) {
-                doubted = null;
-                noteOffset(before, epochs);
-            }
-            trustDoubted(epochs);
+        OffsetCase found = OffsetCase.of(trustedOffset, pending, batch, endOffset);
+        resolvePending(found.ofPending, epochs);
+        if (found.ofNext == Verdict.REJECT) {
             noteOffset(batch, epochs);
-            return;
-        }
-        if (before != null && batch.firstOffset() < before.endOffset()) {
-            doubted = null;
-            noteOffset(before, epochs);
-            if (room != before.offsetCount()) {
-                return; // among gaps, either of the two may have moved; or they have changed places
-            }
-        }
-        trustDoubted(epochs);
-        if (batch.firstOffset() == trustedOffset) {
+        } else if (batch.firstOffset() == trustedOffset) {
             trust(batch, epochs);
         } else {
-            doubted = batch;
+            pending = batch;
         }
     }
 
-    /** Decides about the doubted batch if bad bytes or nothing follow it. */
+    /** Decides about the pending batch if bad bytes or nothing follow it. */
     private void settle(@Nullable StoredBatch next, EpochJudge epochs) throws IOException {
-        StoredBatch batch = doubted;
+        StoredBatch batch = pending;
         if (batch == null) {
             return;
         }
         boolean fits = next != null
                 ? next.firstOffset() >= batch.endOffset()
-                : endOffset != UNKNOWN_END || (isBehindFlaw && !isFar(batch)) || witnesses.explainGapBefore(batch);
-        if (fits) {
-            trustDoubted(epochs);
-        } else {
-            doubted = null;
-            noteOffset(batch, epochs);
-        }
+                : endOffset != UNKNOWN_END
+                        || (followsFlaw && !OffsetCase.isFar(trustedOffset, batch))
+                        || witnesses.explainGapBefore(batch);
+        resolvePending(fits ? Verdict.ACCEPT : Verdict.REJECT, epochs);
     }
 
-    private void trustDoubted(EpochJudge epochs) throws IOException {
-        StoredBatch batch = doubted;
-        if (batch != null) {
-            doubted = null;
+    private void resolvePending(Verdict verdict, EpochJudge epochs) throws IOException {
+        StoredBatch batch = pending;
+        if (batch == null) {
+            return;
+        }
+        pending = null;
+        if (verdict == Verdict.ACCEPT) {
             trust(batch, epochs);
+        } else {
+            noteOffset(batch, epochs);
         }
     }
 
     private void trust(StoredBatch batch, EpochJudge epochs) throws IOException {
         trustedOffset = batch.endOffset();
-        isBehindFlaw = false;
+        followsFlaw = false;
         epochs.onBatch(batch);
     }
 
@@ -179,19 +167,8 @@ public final class SegmentWalk {
     }
 
     private void note(String flaw, EpochJudge epochs) {
-        isBehindFlaw = true;
+        followsFlaw = true;
         epochs.onFlaw(flaw);
-    }
-
-    /** Only very old releases of Kafka left such a jump in a segment, so a flaw nearby does not explain it. */
-    private boolean isFar(StoredBatch batch) {
-        return batch.firstOffset() - trustedOffset > Integer.MAX_VALUE;
-    }
-
-    private boolean isInRange(StoredBatch batch) {
-        return batch.firstOffset() >= trustedOffset
-                && batch.firstOffset() < batch.endOffset()
-                && batch.endOffset() <= endOffset;
     }
 
     /** The position of the next valid batch, or the end of the file. */
