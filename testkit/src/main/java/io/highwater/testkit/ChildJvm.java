@@ -51,8 +51,7 @@ final class ChildJvm {
     synchronized List<String> ask(String verb, List<String> words) {
         response = new CompletableFuture<>();
         try {
-            process.getOutputStream().write(ChildLines.of(verb, words));
-            process.getOutputStream().flush();
+            send(verb, words);
             List<String> said = hasEnded
                     ? List.of()
                     : response.completeOnTimeout(List.of(), MAX_RESPONSE_MINUTES, TimeUnit.MINUTES)
@@ -70,11 +69,22 @@ final class ChildJvm {
         }
     }
 
-    private void onWords(List<String> words) {
-        if (words.get(0).equals(ChildMain.HEARTBEATS)) {
-            JavaHeartbeats.send(words.get(1));
-        } else {
-            response.complete(words);
+    /** The stream writes a line as a whole, also if two threads send. */
+    private void send(String verb, List<String> words) throws IOException {
+        process.getOutputStream().write(ChildLines.of(verb, words));
+        process.getOutputStream().flush();
+    }
+
+    private void onWords(List<String> words) throws IOException {
+        switch (words.get(0)) {
+            case ChildMain.HEARTBEATS -> JavaHeartbeats.send(words.get(1));
+            case ChildMain.WATCH_MEMBER -> ClosedConsumers.watch(words.get(1), words.get(2));
+            case ChildMain.IS_MEMBER_CLOSED -> {
+                if (ClosedConsumers.contains(words.get(1))) {
+                    send(ChildMain.MEMBER_CLOSED, List.of(words.get(1)));
+                }
+            }
+            default -> response.complete(words);
         }
     }
 

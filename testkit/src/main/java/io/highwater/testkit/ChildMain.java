@@ -33,6 +33,12 @@ final class ChildMain {
     /** No response: the child asks its parent for {@link JavaHeartbeats}. */
     static final String HEARTBEATS = "heartbeats";
 
+    /** The child asks its parent for {@link ClosedConsumers}. Only a closed member gets a response. */
+    static final String WATCH_MEMBER = "watch-member";
+
+    static final String IS_MEMBER_CLOSED = "is-member-closed";
+    static final String MEMBER_CLOSED = "member-closed";
+
     private static final String REFUSED = "refused";
 
     /** For ending the clusters, so that their files can be deleted. */
@@ -48,11 +54,12 @@ final class ChildMain {
     public static void main(String[] arguments) throws IOException {
         FirstStart.prepareInChild();
         JavaHeartbeats.forwardTo(group -> send(ChildLines.of(HEARTBEATS, List.of(group))));
+        ClosedConsumers.forwardTo((verb, words) -> send(ChildLines.of(verb, words)));
         ChildMain child = new ChildMain();
         child.worker.execute(ChildMain::initialiseLibraries);
         Runtime.getRuntime().addShutdownHook(Threads.create("highwater-end", () -> child.end(Path.of(arguments[0]))));
         try (BufferedReader requests = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
-            requests.lines().forEach(line -> child.worker.execute(() -> child.answer(ChildLines.words(line))));
+            requests.lines().forEach(line -> child.onWords(ChildLines.words(line)));
         } finally {
             System.exit(0);
         }
@@ -66,6 +73,14 @@ final class ChildMain {
                 Errors.NONE,
                 SettingTable.BROKER,
                 ManagementFactory.getPlatformMBeanServer());
+    }
+
+    private void onWords(List<String> words) {
+        if (words.get(0).equals(MEMBER_CLOSED)) {
+            ClosedConsumers.add(words.get(1));
+        } else {
+            worker.execute(() -> answer(words));
+        }
     }
 
     private void answer(List<String> request) {

@@ -7,7 +7,6 @@ import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.JoinGroupResponseData;
-import org.apache.kafka.common.message.LeaveGroupRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
@@ -47,22 +46,6 @@ final class GroupMessages {
             return new Member(beat.groupId(), beat.memberId());
         }
         return null;
-    }
-
-    /** Whether the request is one with which a member leaves its group, or one of a static member. */
-    static boolean leavesOrIsStatic(ApiMessage request) {
-        if (request instanceof JoinGroupRequestData join) {
-            return join.groupInstanceId() != null;
-        } else if (request instanceof HeartbeatRequestData beat) {
-            return beat.groupInstanceId() != null;
-        } else if (request instanceof OffsetCommitRequestData commit) {
-            return commit.groupInstanceId() != null;
-        } else if (request instanceof ConsumerGroupHeartbeatRequestData beat) {
-            return beat.memberEpoch() < 0 || beat.instanceId() != null;
-        } else if (request instanceof StreamsGroupHeartbeatRequestData beat) {
-            return beat.memberEpoch() < 0 || beat.instanceId() != null;
-        }
-        return request instanceof LeaveGroupRequestData;
     }
 
     /** Whether a client may close the connection to its coordinator after this response, and look for another one. */

@@ -30,7 +30,35 @@ final class JavaHeartbeats {
         inJvmOfTest.accept(group);
     }
 
+    /** Passes on the NetworkClient of this member, if its consumer is in this JVM. */
+    static void findClient(String group, String memberId, Consumer<Object> found) {
+        forEachThread(group, heartbeats -> {
+            try {
+                Object coordinator = field(heartbeats, "this$0");
+                if (memberId.equals(field(field(coordinator, "generation"), "memberId"))) {
+                    found.accept(clientOf(coordinator));
+                }
+            } catch (ReflectiveOperationException | RuntimeException e) {
+                warnOnce(e);
+            }
+        });
+    }
+
+    /** Whether the consumer of this NetworkClient was closed, and so can never send a heartbeat again. */
+    static boolean isClosed(Object client) {
+        try {
+            return !(boolean) client.getClass().getMethod("active").invoke(client);
+        } catch (ReflectiveOperationException | RuntimeException e) {
+            warnOnce(e);
+            return false;
+        }
+    }
+
     private static void sendHere(String group) {
+        forEachThread(group, JavaHeartbeats::expireTimer);
+    }
+
+    private static void forEachThread(String group, Consumer<Thread> action) {
         ThreadGroup root = Thread.currentThread().getThreadGroup();
         while (root.getParent() != null) {
             root = root.getParent();
@@ -38,7 +66,7 @@ final class JavaHeartbeats {
         Thread[] threads = new Thread[2 * root.activeCount()];
         for (int i = root.enumerate(threads) - 1; i >= 0; i--) {
             if (threads[i].getName().equals(THREAD + group)) {
-                expireTimer(threads[i]);
+                action.accept(threads[i]);
             }
         }
     }
@@ -49,16 +77,22 @@ final class JavaHeartbeats {
             Object coordinator = field(heartbeats, "this$0");
             Object timer = field(field(coordinator, "heartbeat"), "heartbeatTimer");
             timer.getClass().getMethod("reset", long.class).invoke(timer, 0L);
-            Object sockets = field(field(coordinator, "client"), "client");
+            Object sockets = clientOf(coordinator);
             sockets.getClass().getMethod("wakeup").invoke(sockets); // unlike the consumer's, it makes no call throw
         } catch (ReflectiveOperationException | RuntimeException e) {
-            if (!HAS_FAILED.getAndSet(true)) {
-                LoggerFactory.getLogger(JavaHeartbeats.class)
-                        .warn(
-                                "With this kafka-clients, a rebalance waits for heartbeats, as in Kafka: {}",
-                                e.toString());
-            }
+            warnOnce(e);
         }
+    }
+
+    private static void warnOnce(Exception e) {
+        if (!HAS_FAILED.getAndSet(true)) {
+            LoggerFactory.getLogger(JavaHeartbeats.class)
+                    .warn("With this kafka-clients, a rebalance waits for heartbeats, as in Kafka: {}", e.toString());
+        }
+    }
+
+    private static Object clientOf(Object coordinator) throws ReflectiveOperationException {
+        return field(field(coordinator, "client"), "client");
     }
 
     private static Object field(Object owner, String name) throws ReflectiveOperationException {

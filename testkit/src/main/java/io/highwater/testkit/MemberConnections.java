@@ -1,10 +1,8 @@
 package io.highwater.testkit;
 
 import io.highwater.broker.api.ApiRequest;
-import io.highwater.broker.api.groups.HeartbeatPace;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -19,16 +17,14 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Knows on which connections the members of groups have spoken, and so which of them have ended. A member has ended if
- * it has closed its connections without a cause. After a cause, such as an error or a killed broker, a live member closes
- * them too. It has then ended only if its client id has not connected to any broker for {@link #RECONNECT_MS}. Any thread.
+ * Knows on which connections the members of groups have spoken, and so which of them a reset takes for ended: those
+ * that have closed their connections without a cause. After a cause, such as an error or a killed broker, a live member
+ * closes them too. It then counts as ended only if its client id has not connected to any broker for
+ * {@link #RECONNECT_MS}. Any thread.
  */
 final class MemberConnections {
     /** librdkafka pauses for up to 10 s between two attempts to connect. */
     static final long RECONNECT_MS = 12_000;
-
-    /** A live client whose connection was closed without a cause that the kit knows is back after this time. */
-    static final long GONE_MS = 1_000;
 
     /** A client may have timed out if it has waited for a response so long. */
     private static final long LATE_MS = 500;
@@ -64,9 +60,7 @@ final class MemberConnections {
         long waitsSinceMs;
         long closedAtMs;
         boolean hasCauseToClose;
-
-        /** Its member has left, or is static and so keeps its place without a connection. */
-        boolean isSpared;
+        boolean hasLeft;
 
         Use(int broker, String clientId) {
             this.broker = broker;
@@ -123,20 +117,17 @@ final class MemberConnections {
         return nowMs.getAsLong() - sinceMs < RECONNECT_MS ? Presence.MAY_RETURN : Presence.ENDED;
     }
 
-    /** The members of a group that have ended for {@link #GONE_MS} without leaving, each only once. No static ones. */
-    synchronized List<Member> takeEnded(String group, int coordinator) {
-        List<Member> ended = new ArrayList<>();
-        closed.forEach((member, last) -> {
-            if (member.group.equals(group)
-                    && !member.id.isEmpty()
-                    && !last.isSpared
-                    && nowMs.getAsLong() - last.closedAtMs >= GONE_MS
-                    && presenceOf(member, last.clientId, coordinator) == Presence.ENDED) {
-                ended.add(member);
-            }
-        });
-        ended.forEach(closed::remove);
-        return ended;
+    /** The members of a group that have closed a connection without leaving. They may be alive. */
+    synchronized List<Member> disconnected(String group) {
+        return closed.entrySet().stream()
+                .filter(last -> last.getKey().group.equals(group) && !last.getValue().hasLeft)
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /** Returns whether the member was still known as disconnected. */
+    synchronized boolean forget(Member member) {
+        return closed.remove(member) != null;
     }
 
     private synchronized Use onRequest(int broker, ApiRequest request, BooleanSupplier brokerMayClose) {
@@ -147,9 +138,9 @@ final class MemberConnections {
         if (member != null) {
             use.members.add(member);
         }
-        use.isSpared |= GroupMessages.leavesOrIsStatic(request.body());
+        use.hasLeft |= request.api() == ApiKeys.LEAVE_GROUP;
         if (!waitsOnPurpose(request) && use.unanswered++ == 0) {
-            use.waitsSinceMs = nowMs.getAsLong() + morePatienceMs(request);
+            use.waitsSinceMs = nowMs.getAsLong();
         }
         if (isNew) {
             request.client().closed().onComplete(ended -> onClosed(id, brokerMayClose.getAsBoolean()));
@@ -193,14 +184,6 @@ final class MemberConnections {
         while (closed.size() > MAX_CLOSED_MEMBERS) {
             closed.remove(closed.keySet().iterator().next());
         }
-    }
-
-    /** How much longer than {@link #LATE_MS} a client may wait for this response without timing out. */
-    private static long morePatienceMs(ApiRequest request) {
-        if (request.api() == ApiKeys.CONSUMER_GROUP_HEARTBEAT) {
-            return HeartbeatPace.MIN_INTERVAL_MS - LATE_MS;
-        }
-        return HeartbeatPace.mayHold(request) ? HeartbeatPace.HOLD_MS : 0;
     }
 
     private static boolean waitsOnPurpose(ApiRequest request) {

@@ -1,25 +1,25 @@
 package io.highwater.testkit;
 
+import io.highwater.broker.api.groups.HeartbeatPace;
 import io.highwater.broker.thread.Threads;
 import io.highwater.testkit.MemberConnections.Member;
 import io.vertx.core.Future;
 import java.io.IOException;
-import java.util.List;
+import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.GroupType;
-import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.LeaveGroupRequestData;
-import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Shortens the wait of a member that joins a group at this coordinator: the others send their heartbeats at once, and those
- * that have ended without leaving are removed. While nobody joins, such a member stays until its session ends, because
- * it may only be cut off by a proxy of the test. Any thread.
+ * Shortens the wait of a member that joins a classic group at this coordinator: the others send their heartbeats at
+ * once, and {@link ClosedConsumers} that have not left are removed, unless they are static. Any thread.
  */
 record WaitingMembers(TestBroker coordinator, MemberConnections connections, ScheduledExecutorService clock) {
     private static final Logger LOG = LoggerFactory.getLogger(WaitingMembers.class);
@@ -32,10 +32,8 @@ record WaitingMembers(TestBroker coordinator, MemberConnections connections, Sch
             whileWaiting(join.groupId(), response, FIRST_PAUSE_MS);
         } else if (request instanceof LeaveGroupRequestData leave) {
             response.onComplete(left -> clock.execute(() -> JavaHeartbeats.send(leave.groupId())));
-        } else if (request instanceof ConsumerGroupHeartbeatRequestData beat && beat.memberEpoch() == 0) {
-            onFirstHeartbeat(GroupType.CONSUMER, beat.groupId());
-        } else if (request instanceof StreamsGroupHeartbeatRequestData beat && beat.memberEpoch() == 0) {
-            onFirstHeartbeat(GroupType.STREAMS, beat.groupId());
+        } else if (request instanceof SyncGroupRequestData sync && sync.groupInstanceId() == null) {
+            ClosedConsumers.watch(sync.groupId(), sync.memberId());
         }
     }
 
@@ -43,16 +41,10 @@ record WaitingMembers(TestBroker coordinator, MemberConnections connections, Sch
         after(pauseMs, () -> {
             if (!join.isComplete()) {
                 JavaHeartbeats.send(group);
-                removeEnded(GroupType.CLASSIC, group);
+                removeClosed(group);
                 whileWaiting(group, join, Math.min(2 * pauseMs, MAX_PAUSE_MS));
             }
         });
-    }
-
-    /** No request of such a member stays open. The second look finds those that have ended just before it came. */
-    private void onFirstHeartbeat(GroupType type, String group) {
-        after(0, () -> removeEnded(type, group));
-        after(MemberConnections.GONE_MS, () -> removeEnded(type, group));
     }
 
     private void after(long pauseMs, Runnable step) {
@@ -66,20 +58,31 @@ record WaitingMembers(TestBroker coordinator, MemberConnections connections, Sch
                 TimeUnit.MILLISECONDS);
     }
 
-    private void removeEnded(GroupType type, String group) {
-        List<Member> ended = connections.takeEnded(group, coordinator.id());
-        if (!ended.isEmpty()) {
-            Threads.create("highwater-testkit-leave", () -> remove(type, ended)).start();
+    private void removeClosed(String group) {
+        for (Member member : connections.disconnected(group)) {
+            if (ClosedConsumers.contains(member.id()) && connections.forget(member)) {
+                Threads.create("highwater-testkit-leave", () -> remove(member)).start();
+            }
         }
     }
 
-    private void remove(GroupType type, List<Member> ended) {
+    private void remove(Member member) {
         try (var socket = new BrokerSocket(coordinator, OwnClients.newReaderId())) {
-            for (Member member : ended) {
-                socket.ask(EndedMembers.leave(type, member));
+            Set<Errors> errors = socket.ask(EndedMembers.leave(GroupType.CLASSIC, member))
+                    .errorCounts()
+                    .keySet();
+            if (errors.equals(Set.of(Errors.NONE))) {
+                LOG.warn(
+                        "removed the member {} from the group {}, because its consumer was closed without leaving."
+                                + " With {}=false, it stays until its session ends, as in Kafka",
+                        member.id(),
+                        member.group(),
+                        HeartbeatPace.SETTING);
+            } else if (!errors.contains(Errors.UNKNOWN_MEMBER_ID)) {
+                LOG.info("{} stays in its group until its session ends: {}", member, errors);
             }
         } catch (IOException e) {
-            LOG.info("{} stay in their group until their sessions end: {}", ended, e.toString());
+            LOG.info("{} stays in its group until its session ends: {}", member, e.toString());
         }
     }
 }

@@ -1,19 +1,16 @@
 package io.highwater.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
-import io.highwater.broker.api.groups.HeartbeatPace;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.MemberDescription;
-import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor.Subscription;
+import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
@@ -21,24 +18,23 @@ import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.JoinGroupRequestData.JoinGroupRequestProtocol;
 import org.apache.kafka.common.message.JoinGroupResponseData;
-import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.utils.Utils;
-import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The intervals and sessions here are so long that a test fails if it waits for one. */
 @HighwaterCluster(topics = "orders", partitions = 2)
 class FastRebalanceTest {
+    private static final String JAVA = "apache-kafka-java";
     private static final int LONG_MS = 1_800_000;
+    private static final CloseOptions WITHOUT_LEAVING =
+            CloseOptions.groupMembershipOperation(CloseOptions.GroupMembershipOperation.REMAIN_IN_GROUP);
 
     /** The last version in which a new member gets no id first. */
     private static final int JOIN_VERSION = 3;
@@ -63,33 +59,10 @@ class FastRebalanceTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"librdkafka", "confluent-kafka-python"})
-    void theHeartbeatOfLibrdkafkaIsHeldUntilAnotherMemberJoins(String software) throws IOException {
-        try (var first = connect(software);
-                var second = connect(software)) {
-            HeartbeatRequestData heartbeat = becomeStable(first, join(software));
-            long startNanos = System.nanoTime();
-            RequestHeader held = first.send(heartbeat, 3);
-            for (int i = 0; i < 20; i++) {
-                second.ask(new ApiVersionsRequestData(), 0); // meanwhile the heartbeat is carried out
-            }
-
-            second.send(join(software), JOIN_VERSION);
-
-            if (!first.receive(held).errorCounts().containsKey(Errors.REBALANCE_IN_PROGRESS)) {
-                assertThat(Duration.ofNanos(System.nanoTime() - startNanos))
-                        .as("only the end of the hold, on a machine that has stalled, gives no error")
-                        .isGreaterThan(Duration.ofMillis(HeartbeatPace.HOLD_MS - 100));
-            }
-        }
-    }
-
-    @ParameterizedTest
-    @CsvSource({"apache-kafka-java, 600000", "sarama, 600000", "kafka-python, 600000", "librdkafka, 29000"})
-    void thoseOfOtherClientsAndOfShortSessionsAreNotHeld(String software, int sessionMs) throws IOException {
+    @ValueSource(strings = {JAVA, "librdkafka", "confluent-kafka-python", "sarama"})
+    void noHeartbeatIsHeld(String software) throws IOException {
         try (var member = connect(software)) {
-            HeartbeatRequestData heartbeat =
-                    becomeStable(member, join(software + sessionMs).setSessionTimeoutMs(sessionMs));
+            HeartbeatRequestData heartbeat = becomeStable(member, join(software));
 
             assertTimeoutPreemptively(Await.TIMEOUT, () -> {
                 for (int i = 0; i < 50; i++) {
@@ -99,71 +72,13 @@ class FastRebalanceTest {
         }
     }
 
-    @Test
-    void aHeldHeartbeatDelaysNoRequestBehindIt() throws IOException {
-        try (var member = connect("librdkafka")) {
-            HeartbeatRequestData heartbeat = becomeStable(member, join("followed"));
-            RequestHeader header = member.send(heartbeat, 3);
-
-            assertTimeoutPreemptively(Await.TIMEOUT, () -> {
-                for (int i = 0; i < 50; i++) {
-                    member.send(heartbeat, 3);
-                    assertThat(member.receive(header).errorCounts()).containsOnlyKeys(Errors.NONE);
-                }
-            });
-        }
-    }
-
-    @Test
-    void aMemberWhoseHeartbeatIsHeldOutlivesARestart() throws IOException {
-        HeartbeatRequestData heartbeat;
-        try (var member = connect("librdkafka")) {
-            heartbeat = becomeStable(member, join("restarted"));
-            member.send(heartbeat, 3);
-            cluster.broker(1).stop();
-        }
-        cluster.broker(1).start();
-
-        try (var member = connect("librdkafka")) {
-            await().atMost(Await.TIMEOUT).untilAsserted(() -> {
-                RequestHeader held = member.send(heartbeat, 3);
-                RequestHeader behind = member.send(new ListGroupsRequestData(), 2);
-                var errors = member.receive(held).errorCounts();
-                member.receive(behind);
-                assertThat(errors).containsOnlyKeys(Errors.NONE);
-            });
-        }
-    }
-
-    @Test
-    void librdkafkaIsAnsweredInAGroupWhoseSessionsAreUnknown() throws IOException {
-        try (var other = connect("any");
-                var classic = connect("librdkafka")) {
-            joinWithEpochs(other, "both", "other", null);
-            var join = join("both").setProtocolType("consumer");
-            join.protocols()
-                    .forEach(protocol -> protocol.setMetadata(Utils.toArray(
-                            ConsumerProtocol.serializeSubscription(new Subscription(List.of("orders"))))));
-            var joined = (JoinGroupResponseData) classic.ask(join, JOIN_VERSION).data();
-
-            var response = classic.ask(
-                    new HeartbeatRequestData()
-                            .setGroupId("both")
-                            .setMemberId(joined.memberId())
-                            .setGenerationId(joined.generationId()),
-                    3);
-
-            assertThat(response.errorCounts().keySet()).isSubsetOf(Errors.NONE, Errors.REBALANCE_IN_PROGRESS);
-        }
-    }
-
     /** Kafka Streams waits two intervals for it. */
     @Test
     void aMissingSourceTopicKeepsKafkasInterval() throws IOException {
         var part = new StreamsGroupHeartbeatRequestData.Subtopology()
                 .setSubtopologyId("0")
                 .setSourceTopics(List.of("missing"));
-        try (var member = connect("any")) {
+        try (var member = connect(JAVA)) {
             var response = (StreamsGroupHeartbeatResponseData) member.ask(new StreamsGroupHeartbeatRequestData()
                             .setGroupId("streams")
                             .setMemberId("member")
@@ -181,10 +96,19 @@ class FastRebalanceTest {
     }
 
     @Test
-    void theIntervalOfTheConsumerProtocolIsShort() throws IOException {
-        try (var member = connect("any")) {
-            assertThat(joinWithEpochs(member, "short", "member", null).heartbeatIntervalMs())
+    void theIntervalOfTheConsumerProtocolIsShortForJava() throws IOException {
+        try (var member = connect(JAVA)) {
+            assertThat(joinWithEpochs(member, "short", "member").heartbeatIntervalMs())
                     .isBetween(100, 3_000);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"librdkafka", "confluent-kafka-dotnet", "rust-rdkafka", "an-application"})
+    void aClientThatMayTakeTheIntervalAsItsTimeoutGetsKafkas(String software) throws IOException {
+        try (var member = connect(software)) {
+            assertThat(joinWithEpochs(member, "interval-" + software, "member").heartbeatIntervalMs())
+                    .isEqualTo(5_000);
         }
     }
 
@@ -192,66 +116,89 @@ class FastRebalanceTest {
     @HighwaterCluster(topics = "orders", config = "highwater.group.fast.rebalance.enable=false")
     void withoutTheSettingItIsKafkas(HighwaterTestCluster usual) throws IOException {
         usual.coordinatorOf("any");
-        try (var member = new BrokerSocket(usual.broker(1), "test")) {
-            assertThat(joinWithEpochs(member, "usual", "member", null).heartbeatIntervalMs())
+        try (var member = connect(usual, JAVA)) {
+            assertThat(joinWithEpochs(member, "usual", "member").heartbeatIntervalMs())
                     .isEqualTo(5_000);
         }
     }
 
     @Test
-    void aNewMemberDoesNotWaitForOneThatHasEndedWithoutLeaving() throws IOException {
-        try (var ending = connect("any")) {
-            becomeStable(ending, join("ended"));
-        }
+    void aNewMemberDoesNotWaitForAConsumerThatWasClosedWithoutLeaving() {
+        replaceAClosedConsumer("closed");
+    }
 
-        try (var next = connect("any")) {
-            var joined = (JoinGroupResponseData)
-                    next.ask(join("ended"), JOIN_VERSION).data();
+    @Test
+    @Tag("long")
+    void brokersInAChildLearnOfAClosedConsumerToo() {
+        try (var brokers = (ChildBrokers) ChildBrokers.startAnywhere(new ClusterPlan().topic("orders", 2))) {
+            Map<String, Object> inChild = Map.of("bootstrap.servers", brokers.addresses());
+            var closed = member("child", inChild);
+            awaitPartitions(2, List.of(closed));
+            ChildBrokers.startAnywhere(new ClusterPlan()).close(); // now the child's earlier lines have been read
+            closed.close(WITHOUT_LEAVING);
 
-            assertThat(joined.members()).extracting("memberId").containsExactly(joined.memberId());
+            try (var next = member("child", inChild)) {
+                awaitPartitions(2, List.of(next));
+            }
         }
     }
 
     @Test
-    void staticAndConnectedMembersStay() throws IOException {
-        try (var connected = connect("any");
-                var next = connect("any")) {
-            joinWithEpochs(connected, "mixed", "connected", null);
-            try (var away = connect("any")) {
-                joinWithEpochs(away, "mixed", "static", "instance");
-            }
-            try (var ending = connect("any")) {
-                joinWithEpochs(ending, "mixed", "ended", null);
-            }
+    void onlyAClosedConsumerThatIsNotStaticHasEnded() {
+        var dynamic = member("proof", Map.of());
+        var fixed = member("proof", Map.of("group.instance.id", "fixed"));
+        awaitPartitions(1, List.of(dynamic, fixed));
+        List<String> ids = List.of(
+                dynamic.groupMetadata().memberId(), fixed.groupMetadata().memberId(), "elsewhere");
+        assertThat(ids).noneMatch(ClosedConsumers::contains);
 
-            Await.until(
-                    () -> {
-                        // Again and again, because the broker may notice the closed connection only after a join.
-                        assertThatCode(() -> joinWithEpochs(next, "mixed", "next", null))
-                                .doesNotThrowAnyException();
-                        return !membersOf("mixed").contains("ended");
-                    },
-                    Await.TIMEOUT,
-                    () -> "it is still a member");
+        dynamic.close(WITHOUT_LEAVING);
+        fixed.close(WITHOUT_LEAVING);
 
-            assertThat(membersOf("mixed")).containsExactlyInAnyOrder("connected", "static", "next");
+        assertThat(ids).filteredOn(ClosedConsumers::contains).containsExactly(ids.get(0));
+    }
+
+    /** The closed consumer is the clock: it ends last, so its removal shows that the kit has judged the others. */
+    @Test
+    void membersWithoutAConnectionStay() throws IOException {
+        HeartbeatRequestData classic;
+        try (var cut = connect(JAVA)) {
+            classic = becomeStable(cut, join("cut-classic"));
+            joinWithEpochs(cut, "cut-consumer", "cut");
+        }
+
+        try (var next = connect(JAVA);
+                var returned = connect(JAVA)) {
+            joinWithEpochs(next, "cut-consumer", "next");
+            next.send(join("cut-classic"), JOIN_VERSION);
+            replaceAClosedConsumer("clock");
+
+            assertThat(returned.ask(classic, 3).errorCounts()).doesNotContainKey(Errors.UNKNOWN_MEMBER_ID);
+            assertThat(membersOf("cut-consumer")).containsExactlyInAnyOrder("cut", "next");
+        }
+    }
+
+    private void replaceAClosedConsumer(String group) {
+        var closed = member(group, Map.of());
+        awaitPartitions(2, List.of(closed));
+        closed.close(WITHOUT_LEAVING);
+        try (var next = member(group, Map.of())) {
+            awaitPartitions(2, List.of(next));
         }
     }
 
     private KafkaConsumer<String, String> member(String assignor) {
-        Map<String, Object> settings = Map.of(
-                "bootstrap.servers",
-                cluster.bootstrapServers(),
-                "group.id",
-                assignor,
-                "partition.assignment.strategy",
-                "org.apache.kafka.clients.consumer." + assignor,
-                "enable.auto.commit",
-                false,
-                "heartbeat.interval.ms",
-                LONG_MS / 3,
-                "session.timeout.ms",
-                LONG_MS);
+        return member(
+                assignor, Map.of("partition.assignment.strategy", "org.apache.kafka.clients.consumer." + assignor));
+    }
+
+    private KafkaConsumer<String, String> member(String group, Map<String, Object> more) {
+        Map<String, Object> settings = new HashMap<>(more);
+        settings.putIfAbsent("bootstrap.servers", cluster.bootstrapServers());
+        settings.put("group.id", group);
+        settings.put("enable.auto.commit", false);
+        settings.put("heartbeat.interval.ms", LONG_MS / 3);
+        settings.put("session.timeout.ms", LONG_MS);
         var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
         consumer.subscribe(List.of("orders"));
         return consumer;
@@ -270,6 +217,10 @@ class FastRebalanceTest {
     }
 
     private BrokerSocket connect(String software) throws IOException {
+        return connect(cluster, software);
+    }
+
+    private static BrokerSocket connect(HighwaterTestCluster cluster, String software) throws IOException {
         var socket = new BrokerSocket(cluster.broker(1), "test");
         socket.ask(new ApiVersionsRequestData().setClientSoftwareName(software).setClientSoftwareVersion("1"), 3);
         return socket;
@@ -301,12 +252,11 @@ class FastRebalanceTest {
                 .setGenerationId(joined.generationId());
     }
 
-    private static ConsumerGroupHeartbeatResponseData joinWithEpochs(
-            BrokerSocket socket, String group, String member, @Nullable String instance) throws IOException {
+    private static ConsumerGroupHeartbeatResponseData joinWithEpochs(BrokerSocket socket, String group, String member)
+            throws IOException {
         var response = socket.ask(new ConsumerGroupHeartbeatRequestData()
                 .setGroupId(group)
                 .setMemberId(member)
-                .setInstanceId(instance)
                 .setRebalanceTimeoutMs(LONG_MS)
                 .setSubscribedTopicNames(List.of("orders"))
                 .setTopicPartitions(List.of()));

@@ -147,8 +147,7 @@ final class BrokerRouter {
     }
 
     private void addGroups(RequestRouter.Builder routes, TopicAutoCreation creation, StopNotice stopNotice) {
-        HeartbeatPace pace =
-                new HeartbeatPace(node.config().getBoolean(HeartbeatPace.SETTING), coordination.groups(), this::after);
+        HeartbeatPace pace = new HeartbeatPace(node.config().getBoolean(HeartbeatPace.SETTING), coordination.groups());
         GroupApi.addTo(
                 routes,
                 coordination.groups(),

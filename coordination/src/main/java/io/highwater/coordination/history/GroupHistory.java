@@ -104,16 +104,6 @@ public final class GroupHistory {
         return found.get();
     }
 
-    /** That of a member of a classic group; 0 if it is not known. */
-    public long sessionTimeoutMs(String groupId, String memberId) {
-        AtomicLong found = new AtomicLong();
-        with(groupId, group -> {
-            TrackedMember member = group.members.get(memberId);
-            found.set(member == null ? 0 : member.sessionTimeoutMs);
-        });
-        return found.get();
-    }
-
     /** How long the oldest running rebalance has taken; 0 if none runs. */
     public long oldestRebalanceMs() {
         long oldestMs = 0;

@@ -35,6 +35,6 @@ final class ConsumerGroupHeartbeatHandler implements ApiHandler<ConsumerGroupHea
         }
         return GroupApi.answer(groups.consumerGroupHeartbeat(GroupApi.caller(request), body)
                 .thenApply(response -> response.setHeartbeatIntervalMs(
-                        pace.intervalMs(body.groupId(), response.heartbeatIntervalMs()))));
+                        pace.intervalMs(request, body.groupId(), response.heartbeatIntervalMs()))));
     }
 }

@@ -91,7 +91,7 @@ public final class GroupApi {
                         ApiKeys.HEARTBEAT,
                         HeartbeatRequestData.class,
                         AccessRule.group(AclOperation.READ, HeartbeatRequestData::groupId),
-                        pace::answer)
+                        new HeartbeatHandler(groups))
                 .handle(
                         ApiKeys.LEAVE_GROUP,
                         LeaveGroupRequestData.class,

@@ -61,18 +61,18 @@ final class StreamsGroupHeartbeatHandler implements ApiHandler<StreamsGroupHeart
                 request,
                 body,
                 () -> GroupApi.answer(groups.streamsGroupHeartbeat(GroupApi.caller(request), body)
-                        .thenApply(heartbeat -> paced(body.groupId(), heartbeat))
+                        .thenApply(heartbeat -> paced(request, body.groupId(), heartbeat))
                         .thenApplyAsync(
                                 heartbeat -> topics.createMissing(request, heartbeat), request.authorizerThreads())));
     }
 
     /** Kafka Streams gives up on a missing source topic after two intervals, so that one stays as it is. */
-    private StreamsHeartbeat paced(String group, StreamsHeartbeat heartbeat) {
+    private StreamsHeartbeat paced(ApiRequest request, String group, StreamsHeartbeat heartbeat) {
         StreamsGroupHeartbeatResponseData response = heartbeat.response();
         if (response.status() == null
                 || response.status().stream()
                         .noneMatch(each -> each.statusCode() == Status.MISSING_SOURCE_TOPICS.code())) {
-            response.setHeartbeatIntervalMs(pace.intervalMs(group, response.heartbeatIntervalMs()));
+            response.setHeartbeatIntervalMs(pace.intervalMs(request, group, response.heartbeatIntervalMs()));
         }
         return heartbeat;
     }

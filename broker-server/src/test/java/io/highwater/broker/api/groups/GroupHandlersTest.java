@@ -352,7 +352,7 @@ class GroupHandlersTest {
                 .setSubscribedTopicNames(List.of("orders"))
                 .setTopicPartitions(List.of());
         ConsumerGroupHeartbeatHandler handler = new ConsumerGroupHeartbeatHandler(
-                groups, new ConsumerProtocol(() -> image, true), new HeartbeatPace(false, groups, (ms, task) -> {}));
+                groups, new ConsumerProtocol(() -> image, true), new HeartbeatPace(false, groups));
 
         ConsumerGroupHeartbeatResponseData without =
                 ask(ConsumerGroupHeartbeatResponseData.class, ApiKeys.CONSUMER_GROUP_HEARTBEAT, 1, handler, request);
