@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.lang.invoke.VarHandle;
 import java.util.List;
 import org.apache.kafka.common.errors.KafkaStorageException;
+import org.jspecify.annotations.NullUnmarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,6 +44,7 @@ public final class LogView implements LogOffsets {
     private @Nullable Runnable releaseKept;
 
     /** Questions to one state of a log. It may run several times, so it reports what it finds only in its result. */
+    @NullUnmarked // as the JDK's functions are: NullAway does not follow nullable type arguments
     public interface Read<T extends @Nullable Object, E extends Exception> {
         T from(LogView view) throws E;
     }
