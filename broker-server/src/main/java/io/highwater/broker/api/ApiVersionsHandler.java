@@ -1,5 +1,7 @@
 package io.highwater.broker.api;
 
+import java.util.Map;
+import java.util.function.Predicate;
 import io.highwater.wire.api.ApiSupport;
 import io.highwater.wire.api.VersionRange;
 import io.vertx.core.Future;
@@ -32,8 +34,11 @@ final class ApiVersionsHandler implements ApiHandler<ApiVersionsRequestData> {
 
     private final ApiSupport support;
     private final Supplier<BrokerVersions> broker;
+    private final Map<ApiKeys, Predicate<String>> offers;
 
-    ApiVersionsHandler(ApiSupport support, Supplier<BrokerVersions> broker) {
+    /** @param offers for the APIs that only some clients learn of: whether one with this software name does */
+    ApiVersionsHandler(ApiSupport support, Supplier<BrokerVersions> broker, Map<ApiKeys, Predicate<String>> offers) {
+        this.offers = offers;
         this.support = support;
         this.broker = broker;
     }
@@ -53,18 +58,22 @@ final class ApiVersionsHandler implements ApiHandler<ApiVersionsRequestData> {
         BrokerVersions versions = broker.get();
         return version >= EXPECTED_NODE_FROM && expectsAnother(body, versions)
                 ? refusal(Errors.REBOOTSTRAP_REQUIRED)
-                : answer(version, versions);
+                : answer(version, body.clientSoftwareName(), versions);
     }
 
     /** The response to a valid request. */
-    ApiVersionsResponseData answer(short version) {
-        return answer(version, broker.get());
+    ApiVersionsResponseData answer(short version, String software) {
+        return answer(version, software, broker.get());
     }
 
-    private ApiVersionsResponseData answer(short version, BrokerVersions versions) {
+    private ApiVersionsResponseData answer(short version, String software, BrokerVersions versions) {
         ApiVersionsResponseData answer =
                 new ApiVersionsResponseData().setFinalizedFeaturesEpoch(versions.finalizedEpoch());
-        support.advertised().forEach(answer.apiKeys()::add);
+        for (ApiVersion api : support.advertised()) {
+            if (offers.getOrDefault(ApiKeys.forId(api.apiKey()), any -> true).test(software)) {
+                answer.apiKeys().add(api);
+            }
+        }
         addFeatures(answer, version, versions);
         return answer;
     }

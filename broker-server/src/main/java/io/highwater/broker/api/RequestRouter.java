@@ -67,8 +67,8 @@ public final class RequestRouter {
     }
 
     /** The response to an ApiVersions request of a client that has not logged in yet. */
-    public ApiVersionsResponseData versions(short version) {
-        return versions.answer(version);
+    public ApiVersionsResponseData versions(short version, String software) {
+        return versions.answer(version, software);
     }
 
     /**
@@ -204,6 +204,7 @@ public final class RequestRouter {
     public static final class Builder {
         private final ListenerRole role;
         private final Map<ApiKeys, Route<?>> routes = new EnumMap<>(ApiKeys.class);
+private final Map<ApiKeys, Predicate<String>> offers = new EnumMap<>(ApiKeys.class);
         private Supplier<@Nullable String> whyClientsMustLeave = () -> null;
 
         private Builder(ListenerRole role) {
@@ -234,6 +235,12 @@ public final class RequestRouter {
             if (routes.put(api, new Route<>(bodyType, rule, handler)) != null) {
                 throw new IllegalStateException(api + " has two handlers");
             }
+            return this;
+        }
+
+        /** Advertises an API only to some clients, by the name of their software, which may be empty. All are answered. */
+        public Builder offerOnlyTo(ApiKeys api, Predicate<String> software) {
+            offers.put(api, software);
             return this;
         }
 
@@ -277,7 +284,7 @@ public final class RequestRouter {
             ApiSupport support = ApiSupport.of(role, handled);
             @Nullable Route<?>[] byId = new Route<?>[ApiKeys.values().length];
             routes.forEach((api, route) -> byId[api.id] = route);
-            ApiVersionsHandler versions = new ApiVersionsHandler(support, broker);
+            ApiVersionsHandler versions = new ApiVersionsHandler(support, broker, Map.copyOf(offers));
             byId[ApiKeys.API_VERSIONS.id] = new Route<>(ApiVersionsRequestData.class, AccessRule.everybody(), versions);
             return new RequestRouter(support, versions, byId, null, () -> Runnable::run, whyClientsMustLeave);
         }

@@ -51,7 +51,7 @@ final class NetworkSettings {
                         config.getInt("socket.send.buffer.bytes"),
                         config.getInt("socket.receive.buffer.bytes"),
                         config.getInt("socket.listen.backlog.size"),
-                        config.getLong("connections.max.idle.ms")),
+                        config.getLong("connections.max.idle.ms")).withPipelining(config.getBoolean("highwater.produce.pipelining.enable")),
                 memory,
                 new LongWork(memory),
                 connectionLimits(config, memory),

@@ -37,7 +37,7 @@ record OpenListener(ListenerEndpoint endpoint, BrokerConfig config, Listener lis
                         endpoint,
                         credentials.users(),
                         credentials.tokens(),
-                        version -> new ApiVersionsResponse(router.versions(version))));
+                        (version, software) -> new ApiVersionsResponse(router.versions(version, software))));
     }
 
     /** Secures a listener, whose port stays closed until {@link #start}. */

@@ -21,13 +21,13 @@ final class BoundedReads implements RecvByteBufAllocator {
 
     private final RecvByteBufAllocator unbounded;
     private final IntSupplier connections;
-    private final BooleanSupplier isWaiting;
+    private final BooleanSupplier isPaused;
 
-    /** @param isWaiting whether reading has stopped. Netty still reads a socket that its client has closed or reset */
-    BoundedReads(RecvByteBufAllocator unbounded, IntSupplier connections, BooleanSupplier isWaiting) {
+    /** @param isPaused whether to refuse a read, see {@link PausedReads} */
+    BoundedReads(RecvByteBufAllocator unbounded, IntSupplier connections, BooleanSupplier isPaused) {
         this.unbounded = unbounded;
         this.connections = connections;
-        this.isWaiting = isWaiting;
+        this.isPaused = isPaused;
     }
 
     @Override
@@ -36,9 +36,7 @@ final class BoundedReads implements RecvByteBufAllocator {
     }
 
     private long maxBytes() {
-        return isWaiting.getAsBoolean()
-                ? MIN_BYTES
-                : Math.max(MIN_BYTES, BYTES_OF_ALL / Math.max(1, connections.getAsInt()));
+        return Math.max(MIN_BYTES, BYTES_OF_ALL / Math.max(1, connections.getAsInt()));
     }
 
     private final class BoundedHandle extends DelegatingHandle implements ExtendedHandle {
@@ -51,6 +49,9 @@ final class BoundedReads implements RecvByteBufAllocator {
 
         @Override
         public ByteBuf allocate(ByteBufAllocator allocator) {
+            if (isPaused.getAsBoolean()) {
+                throw new PausedReads.RefusedReadException();
+            }
             return allocator.ioBuffer((int) Math.min(guess(), maxBytes()));
         }
 

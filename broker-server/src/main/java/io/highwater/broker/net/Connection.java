@@ -1,5 +1,8 @@
 package io.highwater.broker.net;
 
+import io.netty.buffer.Unpooled;
+import io.netty.channel.socket.DuplexChannelConfig;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.api.Client;
 import io.highwater.broker.api.LongWork;
@@ -52,9 +55,7 @@ import org.slf4j.LoggerFactory;
  * The connection of one client: reads requests and writes responses. Hot. Used on its channel's event loop;
  * {@link #onResult} and {@link #onFrameReleased} may be called from any thread.
  *
- * <p>It stops reading from the socket while the next request waits for earlier ones ({@link ResponseOrder}), while the
- * client does not read its responses, while there is no memory for the next request ({@link FrameMemory},
- * {@link RequestCost}, {@link UnreadResponses}), or while the client waits because of its quota ({@link ConnectionQuota}).
+ * <p>{@link #whyNotRead} decides whether it reads, and {@link ReadPause} has the reasons.
  * If the client sends invalid data or fails the {@link TimeoutChecks}, only its own connection is closed, with one log line.
  */
 final class Connection extends ChannelInboundHandlerAdapter implements FrameGate {
@@ -65,6 +66,25 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
 
     /** Set if the connection has not ended in order. */
     static final AttributeKey<Throwable> BROKEN_BY = AttributeKey.valueOf("brokenBy");
+
+    private enum Phase {
+        OPEN,
+        /** A step of the login is running, or has failed. */
+        LOGIN,
+        /** A request that has waited begins outside of a read. The next one must not begin inside it. */
+        RESUMING,
+        /** The client has ended its output, but may still read the responses to its writes. */
+        INPUT_ENDED,
+        CLOSED
+    }
+
+    /** A decoded request that has not begun. */
+    private record Decoded(Frame frame, Request request, RequestCost cost, UnansweredBatches.@Nullable Write write) {
+        void drop() {
+            cost.release();
+            frame.release();
+        }
+    }
 
     private final RequestRouter router;
     private final NetworkMetrics metrics;
@@ -86,16 +106,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
 
     private Client.Owner owner;
 
-    /** Whether the client may be another node, whose requests have memory of their own. */
-    private boolean mayBeNode;
+    private PeerKind peer;
+    private Phase phase = Phase.OPEN;
 
-    /** Whether a request has shown that it is one. */
-    private boolean isNode;
-
-    private boolean hasFetched;
-
-    /** Whether the client is logging in, and must not send more now. */
-    private boolean isHeld;
+    /** The last decision about reading; null while it reads. */
+    private @Nullable ReadPause pause;
 
     private final RequestDecoding decoding;
     private final EventLoopTimeSlice timeSlice = new EventLoopTimeSlice();
@@ -104,19 +119,18 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
     /** The last request, from when it has to wait for its client's next time slice until it is decoded. */
     private @Nullable Frame lateFrame;
 
-    /** Whether a request is being begun outside of a read. The next one must not begin inside it. */
-    private boolean isBeginning;
+    /** The last request, while it waits because of {@link ReadPause#UNANSWERED_BATCHES}. */
+    private @Nullable Decoded heldWrite;
 
+    private final UnansweredBatches batches = new UnansweredBatches();
     private final ConnectionQuota quota;
     private final FrameDecoder decoder;
     private final RecordsInUse recordsInUse = new RecordsInUse();
-    private final ResponseOrder responses = new ResponseOrder();
+    private final ResponseOrder responses;
     private final ClientSoftware software;
     private final ResponseWriter writer;
     private @Nullable ChannelHandlerContext context;
     private String clientId = "";
-    private boolean closed;
-    private BooleanSupplier hasPeerClosed = () -> false;
 
     /** A connection that has not sent anything yet. */
     Connection(
@@ -132,7 +146,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
         this.clock = network.clock();
         this.client = client;
         this.owner = client.owner();
-        this.mayBeNode = client.privileged();
+        this.peer = PeerKind.of(client);
+        this.responses = new ResponseOrder(network.sockets().pipelinesWrites() ? MAX_IN_FLIGHT : 1);
         this.router = router;
         this.decoding = new RequestDecoding(this, router.support(), network.longWork());
         this.metrics = network.metrics();
@@ -156,11 +171,6 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
         return decoder;
     }
 
-    /** For sockets that can tell. On others, only a response that cannot be sent shows it, as in Kafka. */
-    void askWhetherPeerHasClosed(BooleanSupplier socket) {
-        hasPeerClosed = socket;
-    }
-
     Client client() {
         return client;
     }
@@ -176,21 +186,25 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
     /** The client has to log in. Until {@link #loggedIn}, it takes no memory from those who write. */
     void mustLogIn() {
         memory.use(budget.pool(Pool.LOGINS));
-        mayBeNode = false;
+        peer = PeerKind.CLIENT;
     }
 
     /** The client has logged in. */
     void loggedIn(Client known) {
         client = known;
         owner = known.owner();
-        mayBeNode = known.privileged();
+        if (peer == PeerKind.CLIENT) {
+ peer = PeerKind.of(known);
+}
         memory.use(budget.pool(Pool.FRAMES));
     }
 
     /** Whether to stop reading, because the last frame belongs to a login and is still being handled. */
     void hold(boolean stop) {
-        isHeld = stop;
-        if (!stop) {
+if (stop) {
+move(Phase.OPEN, Phase.LOGIN);
+} else {
+move(Phase.LOGIN, Phase.OPEN);
             decoder.resume();
         }
     }
@@ -205,7 +219,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
         return software;
     }
 
-    // ---- requests
+    // ---- whether to read
 
     @Override
     public boolean admit(int frameBytes, boolean isWhole, int apiKey) {
@@ -216,54 +230,100 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
                     "a request of " + frameBytes + " bytes is above " + (maxFrameBytes >> 20)
                             + " MiB, the limit for one request on this heap");
         }
-        if (closed) {
-            return false;
-        }
-        // Once it stands in a line, it must not leave unused what it gets there.
-        if (!memory.isAskedFor() && !((unread.hasAsked() || mayBegin(apiKey)) && (isNode || unread.hasRoom(apiKey)))) {
-            return false;
-        }
-        boolean isOfNode = isNode || (frameBytes <= SizeClass.ORDINARY_BYTES && seemsOfNode(apiKey));
-        return memory.take(frameBytes, isWhole, owner, isOfNode);
+        pause = whyNotRead(frameBytes, isWhole, apiKey);
+        return pause == null;
     }
 
-    private boolean mayBegin(int apiKey) {
-        return !isHeld
-                && responses.mayBegin(apiKey, clock)
-                && context().channel().isWritable()
-                && !isDecoding()
-                && !recordsInUse.mustWait()
-                && quota.mayContinue(context().executor(), decoder::resume)
-                && timeSlice.mayContinue(context().executor(), decoder::resume);
+    @Override
+    public boolean mayRead() {
+        pause = whyNotReadAtAll();
+        return pause == null;
     }
+
+    /** Why the next frame must wait, or null if it has its memory now. Each reason resumes the decoder when it ends. */
+    private @Nullable ReadPause whyNotRead(int frameBytes, boolean isWhole, int apiKey) {
+        if (phase == Phase.CLOSED) {
+            return ReadPause.ENDED;
+        }
+        // Once it stands in a line for memory, it must not leave unused what it gets there.
+        if (!memory.isAskedFor()) {
+            ReadPause own = unread.hasAsked() ? null : whyNotBegin(apiKey, FrameMemory.counts(frameBytes, isWhole));
+            if (own != null) {
+                return own;
+            }
+            if (peer != PeerKind.NODE && !unread.hasRoom(apiKey)) {
+                return ReadPause.RESPONSE_MEMORY;
+            }
+        }
+        boolean isOfNode = peer == PeerKind.NODE || (frameBytes <= SizeClass.ORDINARY_BYTES && peer.seemsNode(apiKey));
+        return memory.take(frameBytes, isWhole, owner, isOfNode) ? null : ReadPause.FRAME_MEMORY;
+    }
+
+    /** The reasons that lie with this connection and its client. */
+    private @Nullable ReadPause whyNotBegin(int apiKey, boolean takesMemory) {
+        if (phase == Phase.LOGIN) {
+            return ReadPause.LOGIN;
+        }
+        if (!responses.mayBegin(apiKey, clock)) {
+            return ReadPause.EARLIER_REQUESTS;
+        }
+        ReadPause ofLastRequest = whyNotReadAtAll();
+        if (ofLastRequest != null) {
+            return ofLastRequest;
+        }
+        if (decoding.isBusy()) {
+            return ReadPause.DECODING;
+        }
+        // Only decoding shows its partitions. If it is then held, it keeps its memory for as long as a follower hangs.
+        if (takesMemory && !batches.isEmpty() && !memory.isPlentiful()) {
+            return ReadPause.UNANSWERED_BATCHES;
+        }
+        if (!context().channel().isWritable()) {
+            return ReadPause.UNREAD_RESPONSES;
+        }
+        if (!quota.mayContinue(context().executor(), decoder::resume)) {
+            return ReadPause.QUOTA;
+        }
+        return timeSlice.mayContinue(context().executor(), decoder::resume) ? null : ReadPause.TIME_SLICE;
+    }
+
+    /** The reasons that hold even without a next frame, because the end of the stream would drop the last request. */
+    private @Nullable ReadPause whyNotReadAtAll() {
+        if (heldWrite != null) {
+            return ReadPause.UNANSWERED_BATCHES;
+        }
+        if (decoding.hasWrite() || recordsInUse.mustWait()) {
+            return ReadPause.UNSTORED_WRITE;
+        }
+        if (lateFrame != null) {
+            return ReadPause.TIME_SLICE;
+        }
+        return phase == Phase.RESUMING ? ReadPause.DECODING : null;
+    }
+
+    /** Does nothing in another phase, so that a connection that has ended meanwhile stays so. */
+    private void move(Phase from, Phase to) {
+        if (phase == from) {
+            phase = to;
+        }
+    }
+
+    // ---- requests
 
     @Override
     public ByteBuf newBuffer(ByteBufAllocator ofChannel, int frameBytes) {
         return memory.newBuffer(ofChannel, frameBytes);
     }
 
-    /** Before a request is decoded. The first fetch of a follower looks like that of a consumer. */
-    private boolean seemsOfNode(int apiKey) {
-        return isNode
-                || (mayBeNode
-                        && ((apiKey == ApiKeys.FETCH.id && !hasFetched)
-                                || (ApiKeys.hasId(apiKey) && ApiKeys.forId(apiKey).clusterAction)));
-    }
-
-    /** Whether another node has sent this. An authorizer that may wait is not asked here; the request's handler asks it. */
+    /** Whether another node has sent this. */
     boolean isOfNode(Request decoded) {
-        if (mayBeNode && !isNode) {
-            ApiRequest request =
-                    new ApiRequest(decoded.api(), decoded.header(), decoded.body(), 0, client, 0, () -> {});
-            isNode = request.isBetweenNodes() && (request.authorizer().mayWait() || request.mayActAsNode());
-        }
-        hasFetched |= decoded.api() == ApiKeys.FETCH;
-        return isNode;
+        peer = peer.after(decoded, client);
+        return peer == PeerKind.NODE;
     }
 
     /** Where a request waits for a worker. */
     Object lineOf(int apiKey) {
-        return LongWork.lineOf(isNode ? MemoryPool.NODES : owner, apiKey);
+        return LongWork.lineOf(peer == PeerKind.NODE ? MemoryPool.NODES : owner, apiKey);
     }
 
     /** Any thread. */
@@ -297,32 +357,28 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
 
     /** Goes on with a request that has waited. A failure ends only this connection, as it does during a read. */
     void beforeNextRequest(Runnable step) {
-        isBeginning = true;
+        move(Phase.OPEN, Phase.RESUMING);
         try {
             step.run();
         } catch (RuntimeException | Error e) {
             exceptionCaught(context(), e);
         }
-        isBeginning = false;
+        move(Phase.RESUMING, Phase.OPEN);
         decoder.resume();
     }
 
     private void decode(Frame frame, long nowNanos) {
-        if (closed) {
+        if (isClosed()) {
             frame.release();
         } else {
-            var cost = new RequestCost(costs, maxCostBytes, owner, seemsOfNode(frame.apiKey()), responses.size());
+            var cost = new RequestCost(costs, maxCostBytes, owner, peer.seemsNode(frame.apiKey()), responses.size());
             decoding.decode(frame, cost, nowNanos);
             slices.charge(owner, clock.nanos() - nowNanos);
         }
     }
 
-    private boolean isDecoding() {
-        return lateFrame != null || isBeginning || decoding.isBusy();
-    }
-
     boolean isClosed() {
-        return closed;
+        return phase == Phase.CLOSED;
     }
 
     /** A frame is no valid request. */
@@ -332,11 +388,22 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
 
     /** A frame is decoded, and there is room for it. */
     void take(Frame frame, Request request, RequestCost cost, long nowNanos) {
-        if (closed) {
-            cost.release();
-            frame.release();
-            return;
+        Decoded next = new Decoded(frame, request, cost, UnansweredBatches.Write.of(request.body()));
+        if (isClosed()) {
+            next.drop();
+        } else if (countBatches(next)) {
+            begin(next, nowNanos);
+        } else {
+            heldWrite = next;
         }
+    }
+
+    private boolean countBatches(Decoded next) {
+        return next.write == null || batches.tryAdd(next.write);
+    }
+
+    private void begin(Decoded next, long nowNanos) {
+        Request request = next.request;
         int sizeBytes = request.sizeBytes();
         clientId = ClientSoftware.kept(request.header().clientId());
         metrics.received(request.api(), request.header().requestApiVersion(), request.body(), sizeBytes);
@@ -349,14 +416,17 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
                 refused.onControllerAsked(client, clientId, self.clientSoftwareName());
             }
         }
-        InFlightRequest inFlight =
-                new InFlightRequest(this, request, cost, nowNanos, request.refersToFrame() ? frame : null);
+        InFlightRequest inFlight = new InFlightRequest(
+                this, request, next.cost, nowNanos, request.refersToFrame() ? next.frame : null, next.write);
         if (!request.refersToFrame()) {
-            frame.release();
+            next.frame.release();
         }
-        route(inFlight, cost);
-        if (request.refersToFrame()) {
+        route(inFlight, next.cost);
+        if (request.api() == ApiKeys.PRODUCE) {
             recordsInUse.add(inFlight);
+            if (context().channel().config() instanceof DuplexChannelConfig socket) {
+                socket.setAllowHalfClosure(true);
+            }
         }
     }
 
@@ -440,7 +510,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
     }
 
     private void finish(InFlightRequest inFlight, AsyncResult<@Nullable ApiMessage> result) {
-        if (closed) {
+        if (isClosed()) {
             inFlight.end();
             LeasedRecords.releaseAll(result.result());
             return;
@@ -463,27 +533,34 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
         inFlight.answered(answer, nowNanos, quota.onAnswer(answer, nowNanos));
         timeouts.onResponse(nowNanos);
         try {
-            if (writer.writeReady(context(), responses) && !closed && hasClientLeft()) {
-                // It will send its further writes again. Reading would find the end of the stream only behind them.
-                LOG.debug("connection {} was closed before its writes were answered", this);
-                cleanUp();
-                ChannelFuture unused = context().close();
-            }
+            writer.writeReady(context(), responses, batches);
         } catch (LimitException e) {
             close(context(), RefusalCause.REQUEST_TOO_LARGE, e.getMessage());
         } catch (IllegalStateException e) {
             fail(context(), String.valueOf(e.getMessage()), e);
         }
-        decoder.resume();
+        afterResponses();
     }
 
-    private boolean hasClientLeft() {
-        return !context().channel().isActive() || hasPeerClosed.getAsBoolean();
+    private void afterResponses() {
+        Decoded held = heldWrite;
+        if (phase == Phase.INPUT_ENDED) {
+            closeUnlessWriting();
+        } else if (held == null) {
+            decoder.resume();
+        } else if (context().channel().isActive() && countBatches(held)) {
+            heldWrite = null;
+            beforeNextRequest(() -> {
+                long nowNanos = clock.nanos();
+                begin(held, nowNanos);
+                slices.charge(owner, clock.nanos() - nowNanos);
+            });
+        }
     }
 
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext ctx) {
-        if (!closed && ctx.channel().isWritable() && decoder.isWaiting()) {
+        if (!isClosed() && ctx.channel().isWritable() && decoder.isWaiting()) {
             // Not at once: this may be the middle of a write, and the next response would get between its parts.
             retryAdmission();
         }
@@ -492,17 +569,34 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
 
     // ---- closing
 
+    @Override
+    public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+        if (event instanceof ChannelInputShutdownEvent && !isClosed()) {
+            phase = Phase.INPUT_ENDED;
+            closeUnlessWriting();
+        } else {
+            ctx.fireUserEventTriggered(event);
+        }
+    }
+
+    /** Other requests do not keep it open: a fetch can wait for long, and the end of a follower must show at once. */
+    private void closeUnlessWriting() {
+        if (!responses.hasWrite()) {
+            context().writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(sent -> closeSocket());
+        }
+    }
+
     /**
      * Whether {@code connections.max.idle.ms} applies: if the client waits for nothing, or if a request waits behind
      * another one or for its quota. Then the socket is not read, so nothing else would notice that the client is gone.
      */
     boolean mayBeIdle() {
-        return quota.isPaused()
-                || (responses.size() == 0 ? !decoder.isWaiting() && !isDecoding() : decoder.isWaiting());
+        return quota.isPaused() || phase == Phase.INPUT_ENDED
+                || (responses.size() == 0 ? !decoder.isWaiting() && !decoding.isBusy() : decoder.isWaiting());
     }
 
     void closeIdle(ChannelHandlerContext ctx) {
-        LOG.debug("closed connection {}: idle for connections.max.idle.ms", this);
+        LOG.debug("closed connection {}: idle for connections.max.idle.ms (read pause: {})", this, pause);
         metrics.closedIdle();
         cleanUp();
         ChannelFuture unused = ctx.close();
@@ -510,7 +604,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
 
     /** Closes the connection because of what the client did, and reports the reason. Later calls do nothing. */
     void close(ChannelHandlerContext ctx, Enum<?> cause, @Nullable String reason) {
-        if (!closed) {
+        if (!isClosed()) {
             countClosing(cause, String.valueOf(reason));
             logAndClose(ctx, String.valueOf(reason));
         }
@@ -528,7 +622,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
 
     /** Closes the connection because of an error in the broker. Later calls do nothing. */
     private void fail(ChannelHandlerContext ctx, String what, Throwable cause) {
-        if (!closed) {
+        if (!isClosed()) {
             countClosing(Errors.UNKNOWN_SERVER_ERROR, "");
             refusals.addError(client.address().getAddress(), this, what, cause);
             closeNow(ctx);
@@ -551,23 +645,19 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
             close(ctx, ClientRefusals.causeOf(invalid), cause.getMessage());
         } else if (cause instanceof SSLException) {
             close(ctx, RefusalCause.TLS_FAILED, cause.getMessage());
-        } else if (cause instanceof IOException && !closed) {
+        } else if (cause instanceof IOException && !isClosed()) {
             // This is normal: clients disconnect at any time.
             LOG.debug("connection {} broke: {}", this, cause.toString());
             ctx.channel().attr(BROKEN_BY).set(cause);
             cleanUp();
             ChannelFuture unused = ctx.close();
-        } else if (!closed) {
+        } else if (!isClosed()) {
             fail(ctx, cause.toString(), cause);
         }
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
-        // A producer with acks=0 may close right after its last request.
-        if (lateFrame != null && lateFrame.apiKey() == ApiKeys.PRODUCE.id) {
-            decodeLate();
-        }
         cleanUp();
         // The decoder has released its incomplete frame.
         memory.cleanUp();
@@ -580,7 +670,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
     }
 
     private void cleanUp() {
-        closed = true;
+        phase = Phase.CLOSED;
+        if (heldWrite != null) {
+            heldWrite.drop();
+            heldWrite = null;
+        }
         unread.cleanUp();
         responses.cleanUp();
         decoding.cleanUp();

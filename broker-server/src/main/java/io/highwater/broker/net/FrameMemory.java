@@ -44,7 +44,7 @@ final class FrameMemory {
      * @param isWhole then it is in memory already, and waiting would only keep it there
      */
     boolean take(int frameBytes, boolean isWhole, Client.Owner owner, boolean isOfNode) {
-        if (receiving == null && !isWhole && frameBytes > FREE_BYTES) {
+        if (receiving == null && counts(frameBytes, isWhole)) {
             Holding holding = pool.open(isOfNode ? MemoryPool.NODES : SizeClass.lineOf(owner, frameBytes));
             receiving = holding;
             isWaiting = true; // before the call, because another thread may grant it at once
@@ -76,8 +76,17 @@ final class FrameMemory {
         return receiving != null;
     }
 
+    boolean isPlentiful() {
+        return pool.usedBytes() < pool.maxBytes() / PLENTIFUL_PART;
+    }
+
+    /** Whether such a frame takes memory of the pool. */
+    static boolean counts(int frameBytes, boolean isWhole) {
+        return !isWhole && frameBytes > FREE_BYTES;
+    }
+
     ByteBuf newBuffer(ByteBufAllocator ofChannel, int frameBytes) {
-        if (frameBytes <= MAX_ALWAYS_POOLED_BYTES || pool.usedBytes() < pool.maxBytes() / PLENTIFUL_PART) {
+        if (frameBytes <= MAX_ALWAYS_POOLED_BYTES || isPlentiful()) {
             return ofChannel.directBuffer(frameBytes, frameBytes);
         }
         ByteBuf reused = ofChannel instanceof PooledByteBufAllocator netty ? inIdleRoom(netty, frameBytes) : null;

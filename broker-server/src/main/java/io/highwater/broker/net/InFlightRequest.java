@@ -29,7 +29,7 @@ final class InFlightRequest
     private final RequestCost cost;
     private final long arrivalNanos;
     private final AtomicReference<@Nullable Frame> frame;
-    private final boolean isDoubledByRetry;
+    private final UnansweredBatches.@Nullable Write write;
 
     /** When the handler returned. Event loop only. */
     private long handledNanos;
@@ -55,19 +55,18 @@ final class InFlightRequest
 
     /** @param frame released by this object; null if the body does not refer to it */
     InFlightRequest(
-            Connection connection, Request request, RequestCost cost, long arrivalNanos, @Nullable Frame frame) {
+            Connection connection, Request request, RequestCost cost, long arrivalNanos, @Nullable Frame frame, UnansweredBatches.@Nullable Write write) {
         this.connection = connection;
         this.request = request;
         this.cost = cost;
         this.arrivalNanos = arrivalNanos;
         this.frame = new AtomicReference<>(frame);
-        this.isDoubledByRetry =
-                request.body() instanceof ProduceRequestData body && ProducedBatch.isDoubledByRetry(body);
+        this.write = write;
     }
 
-    /** See {@link ProducedBatch#isDoubledByRetry}. */
-    boolean isDoubledByRetry() {
-        return isDoubledByRetry;
+    /** Its batches, if a retry would double them. */
+    UnansweredBatches.@Nullable Write write() {
+        return write;
     }
 
     boolean isFetchOfConsumer() {

@@ -309,7 +309,7 @@ public final class Listener {
         var reads = new BoundedReads(
                 FrameReceiveAllocator.ordinaryBuffers().maxMessagesPerRead(tls == null ? 1 : TLS_READS_PER_TURN),
                 network.connections()::open,
-                connection.decoder()::isWaiting);
+                vertx.isNativeTransportEnabled() ? connection.decoder()::isWaiting : () -> false);
         if (tls == null) {
             channel.config().setRecvByteBufAllocator(new FrameReceiveAllocator(connection.decoder(), reads));
         } else {
@@ -321,7 +321,7 @@ public final class Listener {
         pipeline.addBefore(vertxHandler, "frames", connection.decoder());
         if (vertx.isNativeTransportEnabled()) {
             pipeline.addBefore(vertxHandler, "threshold", new ReceiveThreshold(connection.decoder(), tls != null));
-            connection.askWhetherPeerHasClosed(() -> EpollHangUps.hasPeerClosed(channel));
+            pipeline.addFirst("paused reads", new PausedReads());
         }
         pipeline.addBefore(vertxHandler, "connection", connection);
         if (!security.isOpen()) {

@@ -99,12 +99,8 @@ final class RequestCost implements RequestRoom {
         return isLarge;
     }
 
-    /**
-     * The request is decoded. False if it must {@link #awaitRoom} and be decoded again.
-     *
-     * @param isUrgent whether it passes those who wait, unless nothing is left
-     */
-    synchronized boolean settle(long bytes, boolean ofNode, boolean isUrgent) {
+    /** The request is decoded. False if it must {@link #awaitRoom} and be decoded again. */
+    synchronized boolean settle(long bytes, boolean ofNode) {
         costBytes = bytes;
         if (isOfNode && !ofNode) {
             giveBack();
@@ -114,7 +110,7 @@ final class RequestCost implements RequestRoom {
             return true;
         }
         long heldBytes = countedBytes();
-        if (bytes <= heldBytes || (isUrgent && !pool.isFull())) {
+        if (bytes <= heldBytes) {
             holding(bytes).resize(bytes);
         } else if (!holding(bytes).tryTake(bytes - heldBytes)) {
             missingBytes = bytes;

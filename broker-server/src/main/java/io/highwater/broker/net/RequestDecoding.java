@@ -25,6 +25,7 @@ final class RequestDecoding {
     private @Nullable Undecoded unfinished;
 
     private boolean waitsForRoom;
+    private boolean isWrite;
 
     private record Undecoded(Frame frame, RequestCost cost, long arrivalNanos) {
         void drop() {
@@ -44,9 +45,15 @@ final class RequestDecoding {
         return unfinished != null;
     }
 
+    /** Whether that request is a write. */
+    boolean hasWrite() {
+        return unfinished != null && isWrite;
+    }
+
     /** Passes the request to {@link Connection#take}, now or later. */
     void decode(Frame frame, RequestCost cost, long arrivalNanos) {
-        if (frame.bytes().readableBytes() > MAX_ON_LOOP_BYTES && frame.apiKey() != ApiKeys.PRODUCE.id) {
+        isWrite = frame.apiKey() == ApiKeys.PRODUCE.id;
+        if (frame.bytes().readableBytes() > MAX_ON_LOOP_BYTES && !isWrite) {
             cost.leaveLoop();
         }
         attempt(new Undecoded(frame, cost, arrivalNanos));
@@ -90,9 +97,7 @@ final class RequestDecoding {
     }
 
     private void onDecoded(Undecoded next, Request request) {
-        // Its producer may close at any time, which would lose it. So it does not stand in line.
-        boolean isUrgent = request.body() instanceof ProduceRequestData produce && produce.acks() == 0;
-        if (next.cost.settle(request.costBytes(), connection.isOfNode(request), isUrgent)) {
+        if (next.cost.settle(request.costBytes(), connection.isOfNode(request))) {
             connection.take(next.frame, request, next.cost, next.arrivalNanos);
         } else {
             awaitRoom(next);

@@ -10,15 +10,19 @@ import org.jspecify.annotations.Nullable;
  * The requests of one connection in their order, because responses must be sent in the same order. A request sees the
  * effects of all earlier ones, so it begins when they are answered. Only Produce behind Produce begins earlier, see
  * {@link RecordsInUse}; a response that is ready early waits here. Used on the event loop of the connection. Hot.
- *
- * <p>Nothing begins behind a write without idempotence. Nobody knows in advance whether it will stall and then fail,
- * and its producer would send all that was appended behind it again. So, as in Kafka, one failure doubles one request.
  */
 final class ResponseOrder {
     private final ArrayDeque<InFlightRequest> requests = new ArrayDeque<>();
 
+    private final int maxInFlight;
+
     /** Null until a request has waited behind a consumer's fetch. */
     private @Nullable RepeatedRequests repeated;
+
+    /** @param maxInFlight how many Produce requests may be without a response */
+    ResponseOrder(int maxInFlight) {
+        this.maxInFlight = maxInFlight;
+    }
 
     /** Whether a request with this API key may begin now. If not, the one before it may learn that. */
     boolean mayBegin(int apiKey, Clock clock) {
@@ -26,8 +30,7 @@ final class ResponseOrder {
         boolean mayBegin = last == null
                 || (apiKey == ApiKeys.PRODUCE.id
                         && last.api() == ApiKeys.PRODUCE
-                        && !last.isDoubledByRetry()
-                        && requests.size() < Connection.MAX_IN_FLIGHT);
+                        && requests.size() < maxInFlight);
         if (last != null && !mayBegin && (!last.isFetchOfConsumer() || endsWait(apiKey, clock.nanos()))) {
             last.onFollowed();
         }
@@ -64,6 +67,12 @@ final class ResponseOrder {
             }
         }
         requests.clear();
+    }
+
+    /** Whether a Produce request has no response yet. */
+    boolean hasWrite() {
+        InFlightRequest last = requests.peekLast();
+        return last != null && last.api() == ApiKeys.PRODUCE;
     }
 
     /** The number of requests without a sent response. */

@@ -73,19 +73,22 @@ final class ResponseWriter {
     }
 
     /**
-     * Writes all responses that can be sent now.
+     * Writes all responses that can be sent now. That to a write without idempotence is flushed at once, because a pause
+     * or crash of this process would otherwise double a batch that no longer counts as unanswered.
      *
-     * @return whether one was for a write that {@link InFlightRequest#isDoubledByRetry}. It is flushed at once, so that
-     *     a pause or crash of this process leaves only one such write without its response
      * @throws LimitException if a response is too large
      * @throws IllegalStateException if a response cannot be encoded, by a bug or for lack of memory. The connection must be closed
      *     then, because the client would wait forever
      */
-    boolean writeReady(ChannelHandlerContext ctx, ResponseOrder responses) {
+    void writeReady(ChannelHandlerContext ctx, ResponseOrder responses, UnansweredBatches batches) {
         boolean isUrgent = false;
         for (InFlightRequest next = responses.pollReady(); next != null; next = responses.pollReady()) {
             next.end();
-            isUrgent |= next.isDoubledByRetry();
+            UnansweredBatches.Write write = next.write();
+            if (write != null) {
+                batches.remove(write);
+                isUrgent = true;
+            }
             ApiMessage answer = next.answer();
             long sizeBytes = answer == null ? 0 : write(ctx, next, answer);
             boolean hasError = metrics.answered(next, clock.nanos(), sizeBytes);
@@ -102,7 +105,6 @@ final class ResponseWriter {
             flushScheduled = true;
             ctx.executor().execute(() -> flush(ctx));
         }
-        return isUrgent;
     }
 
     private long write(ChannelHandlerContext ctx, InFlightRequest inFlight, ApiMessage answer) {

@@ -161,7 +161,7 @@ public final class HttpLogins implements AutoCloseable {
             CredentialCache users,
             DelegationTokenCache tokens) {
         try {
-            return SaslLogins.server(listener, configs, users, tokens, version -> {
+            return SaslLogins.server(listener, configs, users, tokens, (version, software) -> {
                 throw new IllegalStateException("nobody asks for versions here");
             });
         } catch (RuntimeException e) {

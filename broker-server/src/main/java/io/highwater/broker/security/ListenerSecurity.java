@@ -1,5 +1,6 @@
 package io.highwater.broker.security;
 
+import java.util.function.BiFunction;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.ListenerEndpoint;
 import io.highwater.controlplane.access.PluginThreads;
@@ -91,7 +92,7 @@ public final class ListenerSecurity implements AutoCloseable {
             ListenerEndpoint listener,
             CredentialCache users,
             DelegationTokenCache tokens,
-            Function<Short, ApiVersionsResponse> versions) {
+            BiFunction<Short, String, ApiVersionsResponse> versions) {
         SecurityProtocol protocol = listener.protocol();
         if (protocol == SecurityProtocol.PLAINTEXT && !hasPrincipalBuilder(config)) {
             return new ListenerSecurity(listener.name());

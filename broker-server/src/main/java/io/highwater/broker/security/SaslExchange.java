@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * at once, without a response.
  */
 public final class SaslExchange implements AutoCloseable {
+    /** Kafka's authenticator asks for the response to ApiVersions without saying for which client. */
+    private static final ThreadLocal<SoftwareRegistry> CURRENT = ThreadLocal.withInitial(SoftwareRegistry::new);
+
     private final MemoryTransport transport;
     private final SoftwareRegistry client;
     private final Supplier<Authenticator> authenticators;
@@ -79,10 +82,25 @@ public final class SaslExchange implements AutoCloseable {
         do {
             before = transport.progress();
             if (!authenticator.complete()) {
-                authenticator.authenticate();
+                authenticate();
             }
         } while (transport.progress() != before);
         return transport.takeWritten();
+    }
+
+    private void authenticate() throws IOException {
+        CURRENT.set(client);
+        try {
+            authenticator.authenticate();
+        } finally {
+            CURRENT.remove();
+        }
+    }
+
+    /** The software name of the client whose login runs on this thread; empty if it has given none. */
+    static String currentSoftware() {
+        String name = CURRENT.get().clientInformation().softwareName();
+        return name.equals(ClientInformation.UNKNOWN_NAME_OR_VERSION) ? "" : name;
     }
 
     private static ByteBuffer copy(ByteBuffer frame) {

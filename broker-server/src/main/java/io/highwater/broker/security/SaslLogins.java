@@ -1,5 +1,6 @@
 package io.highwater.broker.security;
 
+import java.util.function.BiFunction;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.ListenerEndpoint;
 import java.net.InetSocketAddress;
@@ -52,7 +53,7 @@ public final class SaslLogins implements AutoCloseable {
      * For the connections that this listener accepts.
      *
      * @param users the SCRAM credentials
-     * @param versions the response to ApiVersions in a version, as after the login
+     * @param versions the response to ApiVersions for a version and the name of a client's software, as after the login
      * @throws RuntimeException if a mechanism cannot be used, for example because it has no JAAS entry
      */
     public static SaslLogins server(
@@ -60,7 +61,7 @@ public final class SaslLogins implements AutoCloseable {
             ListenerEndpoint listener,
             CredentialCache users,
             DelegationTokenCache tokens,
-            Function<Short, ApiVersionsResponse> versions) {
+            BiFunction<Short, String, ApiVersionsResponse> versions) {
         return server(listener, ListenerConfigs.of(config, listener.name()), users, tokens, versions);
     }
 
@@ -70,7 +71,7 @@ public final class SaslLogins implements AutoCloseable {
             Map<String, Object> configs,
             CredentialCache users,
             DelegationTokenCache tokens,
-            Function<Short, ApiVersionsResponse> versions) {
+            BiFunction<Short, String, ApiVersionsResponse> versions) {
         ListenerName name = new ListenerName(listener.name());
         Map<String, JaasContext> contexts = new HashMap<>();
         if (configs.get(BrokerSecurityConfigs.SASL_ENABLED_MECHANISMS_CONFIG) instanceof List<?> mechanisms) {
@@ -79,7 +80,7 @@ public final class SaslLogins implements AutoCloseable {
             }
         }
         return new SaslLogins(
-                new Builder(ConnectionMode.SERVER, contexts, listener.protocol(), name, null, users, tokens, versions),
+                new Builder(ConnectionMode.SERVER, contexts, listener.protocol(), name, null, users, tokens, version -> versions.apply(version, SaslExchange.currentSoftware())),
                 configs);
     }
 

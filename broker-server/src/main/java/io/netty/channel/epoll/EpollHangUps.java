@@ -4,20 +4,18 @@ import io.netty.channel.Channel;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
-/**
- * In Netty's package, because the events that a channel waits for can be changed only from there.
- *
- * <p>Requests that wait survive an orderly close by their client. After a reset they are dropped.
- */
+/** In Netty's package, because the events that a channel waits for can be changed only from there. */
 public final class EpollHangUps {
-    /** Linux's number of the state in which neither end has closed. */
-    private static final int TCP_ESTABLISHED = 1;
-
     private EpollHangUps() {}
 
-    /** Whether the other end has closed or reset an open channel, however much is still unread. */
-    public static boolean hasPeerClosed(Channel channel) {
-        return ((EpollSocketChannel) channel).tcpInfo().state() != TCP_ESTABLISHED;
+    /** Whether Linux reports an event again and again until it is handled, as usual. Call this on the event loop. */
+    public static void repeatEvents(Channel channel, boolean repeat) throws IOException {
+        EpollSocketChannel socket = (EpollSocketChannel) channel;
+        if (repeat) {
+            socket.clearFlag(Native.EPOLLET);
+        } else {
+            socket.setFlag(Native.EPOLLET);
+        }
     }
 
     /** Sends the end of the stream without the channel's event loop. Any thread. */

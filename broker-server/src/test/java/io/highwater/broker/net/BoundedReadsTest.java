@@ -1,5 +1,6 @@
 package io.highwater.broker.net;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.broker.limits.memory.MemoryBudget;
@@ -25,7 +26,7 @@ class BoundedReadsTest {
     @Test
     void fewConnectionsReadAllTheyWantUnlessTheyWait() {
         assertThat(readBytes(100, false)).isEqualTo(WANTED_BYTES);
-        assertThat(readBytes(100, true)).isEqualTo(BoundedReads.MIN_BYTES);
+        assertThatThrownBy(() -> readBytes(100, true)).isInstanceOf(PausedReads.RefusedReadException.class);
     }
 
     private static int readBytes(int connections, boolean isWaiting) {

@@ -50,13 +50,13 @@ class ClientTimeSlicesTest {
     }
 
     @Test
-    void recordsAreNotLostIfTheirProducerClosesBeforeItsTurn() {
+    void theEndOfTheStreamIsNotReadBeforeTheTurnOfTheLastRequest() {
         EmbeddedChannel producer = connections.open(GREEDY);
         slices.charge(greedy, ClientTimeSlices.MAX_NANOS);
         send(producer, 1, Messages.produce(new byte[10]).setAcks((short) 0));
         assertThat(handled()).isEmpty();
 
-        producer.close().syncUninterruptibly();
+        assertThat(producer.config().isAutoRead()).isFalse();
         loop.runScheduledPendingTasks();
 
         assertThat(handled()).containsExactly(1);

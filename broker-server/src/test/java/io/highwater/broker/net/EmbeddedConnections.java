@@ -30,10 +30,14 @@ final class EmbeddedConnections {
     }
 
     EmbeddedChannel open(InetSocketAddress from) {
+return open(from, NetworkFixture.SOCKETS);
+}
+
+EmbeddedChannel open(InetSocketAddress from, SocketSettings sockets) {
         var connection = new Connection(
                 client(from),
                 network.router(),
-                network.context(NetworkFixture.SOCKETS),
+                network.context(sockets),
                 slices,
                 new RefusedClientLog("closed"));
         var channel = new EmbeddedChannel(connection.decoder(), connection);

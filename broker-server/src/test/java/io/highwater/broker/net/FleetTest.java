@@ -41,7 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class FleetTest {
     private static final SocketSettings SOCKETS = new SocketSettings(
-            100 << 20, 4 << 10, -1, 200, NetworkFixture.DAY_MS, NetworkFixture.DAY_MS, NetworkFixture.DAY_MS);
+            100 << 20, 4 << 10, -1, 200, NetworkFixture.DAY_MS, NetworkFixture.DAY_MS, NetworkFixture.DAY_MS, true);
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final CountDownLatch full = new CountDownLatch(1);

@@ -28,7 +28,7 @@ class LoginFloodTest {
 
     private static NetworkFixture fixture() {
         return new NetworkFixture(
-                new SocketSettings(2 << 20, -1, -1, CLIENTS, DAY_MS, DAY_MS, HOUR_MS),
+                new SocketSettings(2 << 20, -1, -1, CLIENTS, DAY_MS, DAY_MS, HOUR_MS, true),
                 new TestSecurity(
                         SecurityProtocol.SASL_PLAINTEXT,
                         "sasl.enabled.mechanisms",

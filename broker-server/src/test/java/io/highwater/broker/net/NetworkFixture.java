@@ -1,5 +1,7 @@
 package io.highwater.broker.net;
 
+import io.vertx.core.internal.VertxInternal;
+import io.netty.util.concurrent.EventExecutor;
 import static org.awaitility.Awaitility.await;
 
 import io.highwater.broker.api.ApiRequest;
@@ -136,7 +138,7 @@ final class NetworkFixture implements AutoCloseable {
     }
 
     static SocketSettings sockets(long maxIdleMs, long stallMs, long maxLoginMs) {
-        return new SocketSettings(100 << 20, 100 << 10, 100 << 10, 50, maxIdleMs, stallMs, maxLoginMs);
+        return new SocketSettings(100 << 20, 100 << 10, 100 << 10, 50, maxIdleMs, stallMs, maxLoginMs, true);
     }
 
     Listener listener(SocketSettings sockets, int onPort) {
@@ -153,6 +155,7 @@ final class NetworkFixture implements AutoCloseable {
                 .handle(ApiKeys.METADATA, MetadataRequestData.class, AccessRule.everybody(), this::ask)
                 .handle(ApiKeys.DESCRIBE_GROUPS, DescribeGroupsRequestData.class, AccessRule.everybody(), this::ask)
                 .handle(ApiKeys.HEARTBEAT, HeartbeatRequestData.class, AccessRule.everybody(), this::ask)
+                .offerOnlyTo(ApiKeys.HEARTBEAT, software -> !software.equals("without-heartbeats"))
                 .build(() -> new BrokerVersions("cluster", 1, Map.of(), Map.of(), -1));
     }
 
@@ -204,6 +207,15 @@ final class NetworkFixture implements AutoCloseable {
             return nextCall();
         } catch (InterruptedException e) {
             throw new AssertionError(e);
+        }
+    }
+
+    /** Returns when each event loop has looked at its sockets several times. */
+    void awaitLoops() {
+        for (EventExecutor loop : ((VertxInternal) vertx).nettyEventLoopGroup()) {
+            for (int round = 0; round < 10; round++) {
+                loop.schedule(() -> {}, 1, TimeUnit.MILLISECONDS).syncUninterruptibly();
+            }
         }
     }
 

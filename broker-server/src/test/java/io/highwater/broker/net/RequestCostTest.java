@@ -61,19 +61,18 @@ class RequestCostTest {
     }
 
     @Test
-    void aWriteWithoutAcknowledgementPassesThoseWhoWait() throws Exception {
-        MemoryPool.Holding others = fill(NetworkFixture.COST_LIMIT_BYTES - 1);
-        MemoryPool.Holding reserve = network.costs.open(SizeClass.lineOf(NetworkFixture.OWNER, 100_000));
-        assertThat(reserve.tryTake(NetworkFixture.COST_LIMIT_BYTES / 32)).isTrue();
-
+    void aWriteThatWaitsForRoomIsStoredAlthoughItsClientHasLeft() throws Exception {
+        MemoryPool.Holding others = fill(2 * NetworkFixture.COST_LIMIT_BYTES);
         try (WireClient client = network.connect()) {
-            var write = Messages.produce(new byte[10]).setAcks((short) 0).setTransactionalId("x".repeat(30_000));
-            client.send(1, write, Messages.PRODUCE);
+            client.send(1, Messages.write(0, false), Messages.PRODUCE);
         }
+        await().until(network.costs::isShort);
+        network.awaitLoops();
+        assertThat(network.calls).isEmpty();
 
-        network.nextCall().promise().complete(null);
         others.releaseAll();
-        reserve.releaseAll();
+
+        assertThat(network.nextCall().correlationId()).isEqualTo(1);
     }
 
     /** As small requests of the fixture's clients. */
@@ -165,7 +164,7 @@ class RequestCostTest {
         network.nextCall().promise().complete(new ProduceResponseData());
         assertThat(network.costs.usedBytes()).isGreaterThan(60_000);
         if (leaves) {
-            client.close();
+            client.reset();
             await().until(() -> network.costs.usedBytes() < 60_000);
         }
         first.promise().complete(new ProduceResponseData());

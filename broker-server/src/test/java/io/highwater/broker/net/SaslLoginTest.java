@@ -1,5 +1,6 @@
 package io.highwater.broker.net;
 
+import java.util.List;
 import static io.highwater.broker.net.NetworkFixture.DAY_MS;
 import static io.highwater.broker.time.SkippingClock.HOUR_MS;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -50,7 +51,7 @@ class SaslLoginTest {
     }
 
     private static NetworkFixture fixture(TestSecurity security) {
-        return new NetworkFixture(new SocketSettings(2 << 20, -1, -1, 50, DAY_MS, DAY_MS, HOUR_MS), security);
+        return new NetworkFixture(new SocketSettings(2 << 20, -1, -1, 50, DAY_MS, DAY_MS, HOUR_MS, true), security);
     }
 
     private static TestSecurity security(String maxReauthMs) {
@@ -183,6 +184,17 @@ class SaslLoginTest {
         assertThat(client.call(3, self, 4)).isEqualTo(before);
         assertThat(principal(client)).isEqualTo(new KafkaPrincipal("User", "alice"));
         assertThat(TestMetrics.scrape(network.metrics)).contains("clientSoftwareName=\"wire\"");
+    }
+
+    @Test
+    void whatIsOfferedBeforeTheLoginDependsOnTheSoftwareToo() throws Exception {
+        for (String name : List.of("without-heartbeats", "wire")) {
+            var self = new ApiVersionsRequestData().setClientSoftwareName(name).setClientSoftwareVersion("1");
+
+            var offered = (ApiVersionsResponseData) network.connect().call(1, self, 4);
+
+            assertThat(offered.apiKeys().find(ApiKeys.HEARTBEAT.id) != null).isEqualTo(name.equals("wire"));
+        }
     }
 
     @Test

@@ -1,5 +1,10 @@
 package io.highwater.broker.net;
 
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import java.io.ByteArrayOutputStream;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -31,19 +36,43 @@ class SocketTransportTest {
         network.close();
     }
 
-    @Test
-    void requestsThatWaitAreHandledAfterTheirClientHasClosed() throws Exception {
+    @ParameterizedTest(name = "{0} requests, reset: {1}")
+    @CsvSource({"1, false", "1, true", "2, false", "2, true", "20, false", "20, true"})
+    void writesThatWaitAreHandledAfterTheirClientHasLeft(int requests, boolean resets) throws Exception {
+        ByteArrayOutputStream all = new ByteArrayOutputStream();
+        for (int i = 0; i < requests; i++) {
+            all.writeBytes(WireClient.frame(i, Messages.produce(new byte[500]), Messages.PRODUCE));
+        }
         try (WireClient client = network.connect()) {
-            for (int i = 0; i < 20; i++) {
-                client.send(i, Messages.produce(new byte[1000]), Messages.PRODUCE);
+            client.sendRaw(all.toByteArray());
+            await().until(() -> !network.calls.isEmpty());
+            if (resets) {
+                client.reset();
             }
         }
 
-        for (int i = 0; i < 20; i++) {
+        for (int i = 0; i < requests; i++) {
             Call call = network.nextCall();
+            network.awaitLoops();
             assertThat(call.correlationId()).isEqualTo(i);
+            assertThat(call.request().client().closed().isComplete()).isFalse();
             call.promise().complete(null);
         }
+    }
+
+    @Test
+    void aClientThatHasEndedItsOutputGetsTheResponseToItsLastWrite() throws Exception {
+        WireClient client = network.connect();
+        client.send(1, Messages.write(-1, false), Messages.PRODUCE);
+        client.endOutput();
+        Call call = network.nextCall();
+        call.request().doneWithRecords();
+        network.awaitLoops();
+
+        call.promise().complete(new ProduceResponseData());
+
+        client.receive(1, ApiKeys.PRODUCE, Messages.PRODUCE);
+        assertThat(client.isClosedByServer()).isTrue();
     }
 
     @Test

@@ -19,7 +19,7 @@ class StallCheckTest {
     private static final byte[] UPLOAD = WireClient.frame(1, Messages.produce(new byte[900_000]), Messages.PRODUCE);
 
     private final NetworkFixture network =
-            new NetworkFixture(new SocketSettings(2 << 20, 4 << 10, -1, 50, -1, STALL_MS, 30_000));
+            new NetworkFixture(new SocketSettings(2 << 20, 4 << 10, -1, 50, -1, STALL_MS, 30_000, true));
 
     @AfterEach
     void checkThatNothingLeaked() throws IOException {

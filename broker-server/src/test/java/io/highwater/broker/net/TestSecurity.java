@@ -64,7 +64,7 @@ final class TestSecurity implements AutoCloseable {
                 new ListenerEndpoint(LISTENER, protocol, "", 0),
                 users,
                 tokens,
-                version -> new ApiVersionsResponse(router.versions(version)));
+                (version, software) -> new ApiVersionsResponse(router.versions(version, software)));
         security = made;
         return made;
     }

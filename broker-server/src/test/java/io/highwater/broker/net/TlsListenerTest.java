@@ -84,7 +84,7 @@ class TlsListenerTest {
 
     private NetworkFixture fixture() {
         return new NetworkFixture(
-                new SocketSettings(8 << 20, -1, -1, 50, DAY_MS, DAY_MS, HOUR_MS),
+                new SocketSettings(8 << 20, -1, -1, 50, DAY_MS, DAY_MS, HOUR_MS, true),
                 new TestSecurity(SecurityProtocol.SSL, settings));
     }
 

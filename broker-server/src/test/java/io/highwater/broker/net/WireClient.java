@@ -138,6 +138,16 @@ public final class WireClient implements AutoCloseable {
         return buffer.array();
     }
 
+    /** Sends the end of the stream, and can still read. */
+    void endOutput() throws IOException {
+        socket.shutdownOutput();
+    }
+
+    void reset() throws IOException {
+        socket.setSoLinger(true, 0);
+        socket.close();
+    }
+
     void skip(int bytes) throws IOException {
         in.skipNBytes(bytes);
     }

@@ -34,25 +34,6 @@ class WritesWithoutIdempotenceTest {
         network.close();
     }
 
-    @ParameterizedTest
-    @CsvSource({"-1, false, true", "1, false, true", "0, false, false", "-1, true, false"})
-    void nothingBeginsBehindOneThatWaits(int acks, boolean isIdempotent, boolean waits) throws Exception {
-        WireClient client = network.connect();
-        client.sendRaw(writes(acks, isIdempotent));
-        Call first = network.nextCall();
-        first.request().doneWithRecords();
-        if (!waits) {
-            assertThat(network.nextCall().correlationId()).isEqualTo(1);
-            return;
-        }
-        network.connect().call(1, new ApiVersionsRequestData(), 0);
-
-        long answeredNanos = System.nanoTime();
-        first.promise().complete(new ProduceResponseData());
-
-        assertThat(network.nextCall().request().arrivalNanos() - answeredNanos).isPositive();
-    }
-
     /** Otherwise a pause of the process would leave all writes of one read without their responses. */
     @ParameterizedTest
     @ValueSource(ints = {-1, 1})
@@ -78,7 +59,7 @@ class WritesWithoutIdempotenceTest {
         assertThat(client.receive(SENT - 1, ApiKeys.PRODUCE, Messages.PRODUCE)).isEqualTo(new ProduceResponseData());
     }
 
-    /** Without epoll, the second response is the first that cannot be sent, as in Kafka. */
+    /** The second response is the first that cannot be sent, as in Kafka. */
     @ParameterizedTest
     @CsvSource({"-1, true", "-1, false", "1, true", "1, false"})
     void noMoreBeginAfterTheirClientHasLeft(int acks, boolean blocksLoop) throws Exception {
@@ -100,7 +81,7 @@ class WritesWithoutIdempotenceTest {
         }
 
         await().until(() -> network.connections.open() == 0);
-        assertThat(network.calls).hasSizeLessThanOrEqualTo(network.vertx.isNativeTransportEnabled() ? 0 : 1);
+        assertThat(network.calls).hasSizeLessThanOrEqualTo(1);
         assertThat(network.log.lines()).isEmpty();
     }
 

@@ -69,7 +69,7 @@ class SaslExchangeTest {
                         listener,
                         users,
                         new DelegationTokenCache(ScramMechanism.mechanismNames()),
-                        version -> versions())
+                        (version, software) -> versions())
                 .exchange("server", here, here);
     }
 

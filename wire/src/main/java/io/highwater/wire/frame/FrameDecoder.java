@@ -5,7 +5,6 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import java.io.IOException;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
@@ -26,9 +25,6 @@ public final class FrameDecoder extends ChannelInboundHandlerAdapter {
 
     private static final int NO_LENGTH = -1;
 
-    /** After reading has stopped: the read that stopped it, one that was due, and one when the peer closes. */
-    private static final int MAX_LATE_READS = 3;
-
     private final FrameGate gate;
     private int minFrameBytes = MIN_FRAME_BYTES;
     private int maxFrameBytes;
@@ -48,12 +44,6 @@ public final class FrameDecoder extends ChannelInboundHandlerAdapter {
     private int lengthSoFar;
     /** Size of the frame that is being received; {@link #NO_LENGTH} until the four bytes of its length are there. */
     private int frameBytes = NO_LENGTH;
-
-    /** Whether the current read has brought bytes while the gate was closed. */
-    private boolean isLateRead;
-
-    /** How many such reads there were since reading stopped. */
-    private int lateReads;
 
     private boolean gateClosed;
     private boolean inCutting;
@@ -95,22 +85,17 @@ public final class FrameDecoder extends ChannelInboundHandlerAdapter {
             filled(ctx, bytes);
         } else if (gateClosed || inCutting) {
             // A TLS handler may deliver more of one read after autoRead was switched off.
-            isLateRead = gateClosed;
             keep(bytes);
         } else {
             cut(ctx, bytes);
         }
+        askWhetherToRead(ctx);
     }
 
-    /** A socket that was reset is read to its end although reading has stopped, which can be megabytes. */
-    @Override
-    public void channelReadComplete(ChannelHandlerContext ctx) {
-        if (isLateRead && ++lateReads > MAX_LATE_READS && !closed) {
-            close();
-            ctx.fireExceptionCaught(new IOException("the connection was reset while a request waited"));
+    private void askWhetherToRead(ChannelHandlerContext ctx) {
+        if (!gateClosed && !closed && !gate.mayRead()) {
+            closeGate(ctx);
         }
-        isLateRead = false;
-        ctx.fireChannelReadComplete();
     }
 
     /** Asks the gate again, and reads on if it has room. Only while {@link #isWaiting()}; else does nothing. */
@@ -130,9 +115,9 @@ public final class FrameDecoder extends ChannelInboundHandlerAdapter {
             close();
             ctx.fireExceptionCaught(noDirectMemory);
         }
+        askWhetherToRead(ctx);
         ctx.fireChannelReadComplete();
         if (!gateClosed && !closed) {
-            lateReads = 0;
             ctx.channel().config().setAutoRead(true);
         }
     }

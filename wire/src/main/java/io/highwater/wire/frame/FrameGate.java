@@ -20,6 +20,14 @@ public interface FrameGate {
      */
     boolean admit(int frameBytes, boolean isWhole, int apiKey);
 
+    /**
+     * Whether to read on although no frame waits, which may find the end of the stream and close the channel. After a no,
+     * the decoder waits for {@link FrameDecoder#resume()}.
+     */
+    default boolean mayRead() {
+        return true;
+    }
+
     /** The buffer for an admitted frame that is not whole. */
     default ByteBuf newBuffer(ByteBufAllocator ofChannel, int frameBytes) {
         return ofChannel.directBuffer(frameBytes, frameBytes);

@@ -27,10 +27,19 @@ class FrameDecoderTest {
 
     private final List<Integer> asked = new ArrayList<>();
     private boolean open = true;
+private boolean mayRead = true;
 
-    private final FrameDecoder decoder = new FrameDecoder(MAX_BYTES, (frameBytes, isWhole, apiKey) -> {
-        asked.add(frameBytes);
-        return open;
+    private final FrameDecoder decoder = new FrameDecoder(MAX_BYTES, new FrameGate() {
+@Override
+public boolean admit(int frameBytes, boolean isWhole, int apiKey) {
+asked.add(frameBytes);
+return open;
+}
+
+@Override
+public boolean mayRead() {
+return mayRead;
+}
     });
     private final EmbeddedChannel channel = new EmbeddedChannel();
 
@@ -256,24 +265,18 @@ class FrameDecoderTest {
     }
 
     @Test
-    void aSocketThatIsReadOnWhileTheGateIsClosedIsBroken() {
-        byte[] stream = frame("one of many");
-        for (int wait = 0; wait < 2; wait++) {
-            open = false;
-            for (int read = 0; read < 4; read++) {
-                send(stream, 0, stream.length);
-            }
-            open = true;
-            decoder.resume();
-            assertThat(received()).hasSize(4);
-        }
-        open = false;
-        for (int read = 0; read < 4; read++) {
-            send(stream, 0, stream.length);
-        }
+    void theGateCanStopReadingAlthoughNoFrameWaits() {
+        byte[] stream = frame("the last one");
+        mayRead = false;
 
-        assertThatThrownBy(() -> send(stream, 0, stream.length)).isInstanceOf(IOException.class);
-        assertThat(allocator.metric().usedDirectMemory()).isZero();
+        send(stream, 0, stream.length);
+        decoder.resume();
+
+        assertThat(received()).hasSize(1);
+        assertThat(channel.config().isAutoRead()).isFalse();
+        mayRead = true;
+        decoder.resume();
+        assertThat(channel.config().isAutoRead()).isTrue();
     }
 
     private void send(byte[] stream, int from, int to) {

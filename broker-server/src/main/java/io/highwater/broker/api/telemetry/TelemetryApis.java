@@ -38,7 +38,18 @@ public final class TelemetryApis {
                         ApiKeys.PUSH_TELEMETRY,
                         PushTelemetryRequestData.class,
                         AccessRule.everybody(),
-                        (request, body) -> push(telemetry, request, body));
+                        (request, body) -> push(telemetry, request, body))
+                .offerOnlyTo(ApiKeys.GET_TELEMETRY_SUBSCRIPTIONS, software -> isOffered(telemetry, software))
+                .offerOnlyTo(ApiKeys.PUSH_TELEMETRY, software -> isOffered(telemetry, software));
+    }
+
+    /**
+     * A client that closes with a response unread resets its connection, and its system drops the records that it has not
+     * sent yet. librdkafka does that with acks=0, and its wrappers have many names. So telemetry that nobody wants is offered
+     * only to Java's clients, which then follow a later subscription, and to tools that give no name.
+     */
+    private static boolean isOffered(TelemetryService telemetry, String software) {
+        return software.equals("apache-kafka-java") || software.isEmpty() || telemetry.isWanted();
     }
 
     /** Copies the payload: while it waits, it must not take the memory of other requests. */

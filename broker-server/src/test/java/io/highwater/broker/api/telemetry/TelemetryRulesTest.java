@@ -1,5 +1,8 @@
 package io.highwater.broker.api.telemetry;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.message.ApiVersionsResponseData;
 import static io.highwater.broker.api.telemetry.OtlpPayloads.gauge;
 import static io.highwater.broker.api.telemetry.OtlpPayloads.payload;
 import static io.highwater.broker.api.telemetry.TelemetryRoom.MAX_BYTES;
@@ -40,6 +43,24 @@ class TelemetryRulesTest {
     @AfterEach
     void close() {
         room.close();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"apache-kafka-java, true", "'', true", "librdkafka, false", "confluent-kafka-dotnet, false", "own, false"})
+    void withoutASubscriptionOrAPluginOnlyJavaIsOfferedTelemetry(String software, boolean always) {
+        assertThat(offeredApis(software)).isEqualTo(always ? 2 : 0);
+        room.subscribe("all", EVERYTHING);
+        assertThat(offeredApis(software)).isEqualTo(2);
+        room.subscribe("all", Map.of());
+        assertThat(offeredApis(software)).isEqualTo(always ? 2 : 0);
+        room.exporters.add(push -> {});
+        assertThat(offeredApis(software)).isEqualTo(2);
+    }
+
+    /** Without ApiVersions itself. */
+    private int offeredApis(String software) {
+        var response = client.send(new ApiVersionsRequestData().setClientSoftwareName(software));
+        return ((ApiVersionsResponseData) response.result()).apiKeys().size() - 1;
     }
 
     @Test

@@ -286,7 +286,7 @@ class SecuredPeerTest {
                         config.listeners().get(0),
                         new CredentialCache(),
                         new DelegationTokenCache(ScramMechanism.mechanismNames()),
-                        version -> versions())
+                        (version, software) -> versions())
                 .exchange("other", here, here);
     }
 

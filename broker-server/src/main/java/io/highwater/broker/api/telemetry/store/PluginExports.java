@@ -31,6 +31,10 @@ final class PluginExports implements AutoCloseable {
         this.losses = losses;
     }
 
+    boolean isEmpty() {
+return exporters.get().isEmpty();
+}
+
     /** Completes with INVALID_RECORD if an exporter fails while the response waits. */
     synchronized CompletableFuture<Errors> export(TelemetryClient client, TelemetryPush push) {
         List<TelemetryExporter> current = exporters.get();

@@ -72,6 +72,11 @@ public final class TelemetryService implements ImageListener, AutoCloseable {
         }
     }
 
+    /** Whether there is a subscription or a plugin. */
+    public boolean isWanted() {
+        return !subscriptions.isEmpty() || !plugins.isEmpty();
+    }
+
     /** Tells a client what to push. One without an instance id gets a new one. */
     public CompletableFuture<GetTelemetrySubscriptionsResponseData> subscribe(TelemetryClient client, Uuid instanceId) {
         Uuid id = instanceId.equals(Uuid.ZERO_UUID) ? Uuid.randomUuid() : instanceId;
