@@ -1,5 +1,6 @@
 package io.highwater.benchmark;
 
+import io.highwater.benchmark.load.LibrdkafkaClient;
 import io.highwater.benchmark.load.ScrubLoad;
 import io.highwater.benchmark.measure.ProcFiles;
 import io.highwater.benchmark.network.IsolatedRun;
@@ -80,9 +81,13 @@ public final class BenchmarkMain {
         Optional<String> obstacle = IsolatedRun.obstacle(
                 System.getProperty("user.name"), System.getenv().getOrDefault("PATH", ""));
         boolean isDistanceChosen = options.wholeSections().contains(DistanceSection.NAME);
-        if ((network.isChosen() || isDistanceChosen) && obstacle.isPresent()) {
-            throw new IOException(
-                    (isDistanceChosen ? DistanceSection.NAME : NetworkSection.NAME) + " cannot run: " + obstacle.get());
+        if (network.isChosen() || isDistanceChosen) {
+            require(isDistanceChosen ? DistanceSection.NAME : NetworkSection.NAME, obstacle);
+        }
+        boolean areZonesChosen = options.wholeSections().contains(ZonesSection.NAME);
+        if (areZonesChosen) {
+            require(ZonesSection.NAME, obstacle);
+            require(ZonesSection.NAME, LibrdkafkaClient.obstacle());
         }
         if (options.whyPrintOnly() != null) {
             progress.print("no document is changed, because " + options.whyPrintOnly());
@@ -106,6 +111,12 @@ public final class BenchmarkMain {
                 progress.print(section.name() + ": left out, because only root can mount a file system");
                 continue;
             }
+            Optional<String> noClient = section.name().equals(LibrdkafkaSection.NAME) ? LibrdkafkaClient.obstacle() : Optional.empty();
+            if (options.sections().size() > 1 && noClient.isPresent()) {
+                progress.print(section.name() + ": left out, because " + noClient.get());
+                continue;
+            }
+            require(section.name(), noClient);
             boolean isScrub = section.name().equals(Sections.SCRUB);
             Product theirs = isScrub ? ScrubLoad.withoutScrub(highwater) : baseline;
             Product ours = isScrub ? ScrubLoad.alwaysScrubbing(highwater) : highwater;
@@ -126,6 +137,11 @@ public final class BenchmarkMain {
                     ISOLATED_FILE_SYSTEM,
                     runner,
                     () -> new DistanceSection(length, logs.toAbsolutePath(), runner).run());
+        }
+        if (areZonesChosen) {
+            var runner = new SectionRunner(workspace(target, logs), baseline, highwater, options.port(), progress);
+            attempt(ZonesSection.NAME, options.command(ZonesSection.NAME), ISOLATED_FILE_SYSTEM, runner,
+                    () -> new ZonesSection(length, logs.toAbsolutePath(), runner).run());
         }
         if (options.wholeSections().contains(TestKitSection.NAME)) {
             var section = new TestKitSection(length, home.resolve("benchmark/testkit"), logs, progress);
@@ -151,6 +167,12 @@ public final class BenchmarkMain {
         Utils.delete(logs.toFile());
         progress.print("done");
         return true;
+    }
+
+    private static void require(String section, Optional<String> obstacle) throws IOException {
+        if (obstacle.isPresent()) {
+            throw new IOException(section + " cannot run: " + obstacle.get());
+        }
     }
 
     private SectionRunner runner(String section, Path data, Path logs, Product theirs, Product ours)

@@ -1,5 +1,6 @@
 package io.highwater.benchmark.network;
 
+import io.highwater.benchmark.measure.Turn;
 import io.highwater.benchmark.nodes.Layout;
 import io.highwater.benchmark.nodes.PacketRouter;
 import io.highwater.benchmark.nodes.Product;
@@ -16,7 +17,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Runs {@link TrialsMain} or {@link DistanceMain} in new namespaces for the network, processes and mounts. When it ends in any way, the kernel
+ * Runs a main class of this package in new namespaces for the network, processes and mounts. When it ends in any way, the kernel
  * removes the nodes, links, rules, disks and data. It ends when this process does, because its input closes.
  *
  * @param other see {@link RoutedCluster#start}
@@ -81,10 +82,16 @@ public record IsolatedRun(Product product, Product other, Layout layout, int fir
 
     /** The MB/s of {@link DistanceMain}. Each setting is {@code name=value}. */
     public double atDistance(double length, List<String> settings) throws Exception {
-        Process process = start(
-                DistanceMain.class,
-                Stream.concat(Stream.of(Double.toString(length)), settings.stream())
-                        .toList());
+        return Double.parseDouble(measured(start(
+                DistanceMain.class, Stream.concat(Stream.of(Double.toString(length)), settings.stream()).toList())));
+    }
+
+    /** The figures of each of {@link ZonesMain#ROWS}. */
+    public List<Turn> inZones(double length) throws Exception {
+        return ZonesMain.turns(measured(start(ZonesMain.class, List.of(Double.toString(length)))));
+    }
+
+    private String measured(Process process) throws Exception {
         Optional<String> result;
         try (BufferedReader lines = process.inputReader(StandardCharsets.UTF_8)) {
             result = lines.lines()
@@ -97,7 +104,7 @@ public record IsolatedRun(Product product, Product other, Layout layout, int fir
         if (result.isEmpty()) {
             throw failure("measure");
         }
-        return Double.parseDouble(result.get().substring(TrialsMain.MEASURED.length()));
+        return result.get().substring(TrialsMain.MEASURED.length());
     }
 
     private Process start(Class<?> main, List<String> words) throws IOException {

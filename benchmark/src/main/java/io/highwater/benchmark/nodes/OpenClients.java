@@ -82,6 +82,15 @@ public final class OpenClients {
         return consumer;
     }
 
+    public String servers() {
+        return String.valueOf(connection.get("bootstrap.servers"));
+    }
+
+    /** For a client that is not Java's. */
+    public void alsoClose(Runnable closer) {
+        closers.add(closer);
+    }
+
     public void closeAll() {
         closers.forEach(Runnable::run);
         closers.clear();

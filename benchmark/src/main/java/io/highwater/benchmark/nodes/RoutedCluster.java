@@ -1,5 +1,7 @@
 package io.highwater.benchmark.nodes;
 
+import java.nio.file.Files;
+import io.highwater.benchmark.measure.Stopwatch;
 import static java.util.stream.Collectors.joining;
 
 import java.io.IOException;
@@ -89,6 +91,17 @@ public final class RoutedCluster {
                 "bootstrap.servers",
                 Layout.BROKERS.stream().map(id -> endpoint(id, firstPort)).collect(joining(",")));
         return new OpenClients(all);
+    }
+
+    /** Lets programs other than Java resolve the nodes' current names, in this mount namespace alone. */
+    public void shareNamesWithPrograms() throws IOException {
+        Path hosts = Files.write(directory.resolve("etc-hosts"),
+                layout.nodes().stream().map(id -> router.address(id) + " " + HostsFiles.name(id)).toList());
+        workspace.run(List.of("mount", "--bind", hosts.toString(), "/etc/hosts"), workspace.log("mount"));
+    }
+
+    public Stopwatch stopwatch() throws IOException {
+        return new Stopwatch(startedNodes().stream().map(MeasuredNode::pid).toList());
     }
 
     public MeasuredNode node(int id) {

@@ -1,0 +1,112 @@
+package io.highwater.benchmark.load;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import io.highwater.benchmark.measure.RateSearch;
+import io.highwater.benchmark.measure.Turn;
+import io.highwater.benchmark.nodes.MeasuredTopic;
+import io.highwater.benchmark.nodes.OpenClients;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.HdrHistogram.Histogram;
+
+/** librdkafka with its default settings, in a Python process, writes keyed records of 300 bytes to one topic. */
+public final class LibrdkafkaClient {
+    public static final int MAX_P99_MS = 100;
+    public static final String HIGHEST_RATE = "records/s with p99 under " + MAX_P99_MS + " ms";
+
+    private static final String PYTHON = System.getenv().getOrDefault("PYTHON", "python3");
+
+    /** A trial of a rate takes a second, but ends here, because the logs may be in memory. */
+    private static final int MAX_TRIAL_RECORDS = 250_000;
+
+    private final MeasuredTopic topic;
+    private final Process process;
+    private long sent;
+
+    /** When the latency of a record ends. */
+    public enum Until {
+        ACKNOWLEDGED,
+        READ_BY_GROUP
+    }
+
+    /** @param latencies in microseconds, of at most 5,000 records a second */
+    public record Writes(long records, double clientCpuSeconds, Histogram latencies) {}
+
+    /** Returns when each partition has a record. The process ends with the other clients. */
+    public LibrdkafkaClient(OpenClients clients, MeasuredTopic topic, Until until) throws IOException {
+        this.topic = topic;
+        process = new ProcessBuilder(PYTHON, "-c", script(), clients.servers(), topic.name(),
+                        Integer.toString(topic.partitionCount()), until == Until.ACKNOWLEDGED ? "acked" : "read")
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        clients.alsoClose(() -> process.destroyForcibly().onExit().join());
+        result();
+    }
+
+    /** Says how to get the client, if this machine lacks it. */
+    public static Optional<String> obstacle() throws InterruptedException {
+        return obstacle(PYTHON);
+    }
+
+    static Optional<String> obstacle(String python) throws InterruptedException {
+        String advice = ". Run 'python3 -m venv DIR && DIR/bin/pip install confluent-kafka', and set PYTHON=DIR/bin/python";
+        try {
+            Process check = new ProcessBuilder(python, "-c", "import confluent_kafka")
+                    .redirectError(ProcessBuilder.Redirect.DISCARD)
+                    .start();
+            return check.waitFor() == 0 ? Optional.empty() : Optional.of(python + " lacks confluent-kafka" + advice);
+        } catch (IOException e) {
+            return Optional.of(python + " cannot be run" + advice);
+        }
+    }
+
+    /** Returns when all records have arrived. */
+    public Writes write(int perSecond, double seconds) throws IOException {
+        int records = (int) Math.ceil(perSecond * seconds);
+        Writes writes = ask(perSecond, records, Integer.MAX_VALUE);
+        MeasuredLoad.expect("records sent", records, writes.records);
+        return writes;
+    }
+
+    /** The highest rate whose p99 is under {@link #MAX_P99_MS}. */
+    public int highestRate() throws IOException {
+        return RateSearch.highest(perSecond -> {
+            int records = Math.min(perSecond, MAX_TRIAL_RECORDS);
+            Writes writes = ask(perSecond, records, 3 * MAX_P99_MS);
+            return writes.records == records && writes.latencies.getValueAtPercentile(99) < MAX_P99_MS * 1_000L;
+        });
+    }
+
+    /** Fails unless the topic has as many records as were sent. */
+    public void verify() throws Exception {
+        MeasuredLoad.expect("records in " + topic.name(), sent, topic.records());
+    }
+
+    private Writes ask(int perSecond, int records, int giveUpMs) throws IOException {
+        process.outputWriter(UTF_8).append(perSecond + " " + records + " " + giveUpMs + "\n").flush();
+        return result();
+    }
+
+    private Writes result() throws IOException {
+        String line = process.inputReader(UTF_8).readLine();
+        if (line == null) {
+            throw new IOException("the client of librdkafka has ended; see its message above");
+        }
+        long[] numbers = Stream.of(line.split(" ", -1)).mapToLong(Long::parseLong).toArray();
+        Histogram latencies = Turn.latencies();
+        for (int i = 2; i < numbers.length; i++) {
+            latencies.recordValue(numbers[i]);
+        }
+        sent += numbers[0];
+        return new Writes(numbers[0], numbers[1] / 1e6, latencies);
+    }
+
+    private static String script() throws IOException {
+        try (InputStream in = LibrdkafkaClient.class.getResourceAsStream("keyed_client.py")) {
+            return new String(Objects.requireNonNull(in).readAllBytes(), UTF_8);
+        }
+    }
+}
