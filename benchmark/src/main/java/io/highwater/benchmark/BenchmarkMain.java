@@ -111,7 +111,8 @@ public final class BenchmarkMain {
                 progress.print(section.name() + ": left out, because only root can mount a file system");
                 continue;
             }
-            Optional<String> noClient = section.name().equals(LibrdkafkaSection.NAME) ? LibrdkafkaClient.obstacle() : Optional.empty();
+            Optional<String> noClient =
+                    section.name().equals(LibrdkafkaSection.NAME) ? LibrdkafkaClient.obstacle() : Optional.empty();
             if (options.sections().size() > 1 && noClient.isPresent()) {
                 progress.print(section.name() + ": left out, because " + noClient.get());
                 continue;
@@ -140,7 +141,11 @@ public final class BenchmarkMain {
         }
         if (areZonesChosen) {
             var runner = new SectionRunner(workspace(target, logs), baseline, highwater, options.port(), progress);
-            attempt(ZonesSection.NAME, options.command(ZonesSection.NAME), ISOLATED_FILE_SYSTEM, runner,
+            attempt(
+                    ZonesSection.NAME,
+                    options.command(ZonesSection.NAME),
+                    ISOLATED_FILE_SYSTEM,
+                    runner,
                     () -> new ZonesSection(length, logs.toAbsolutePath(), runner).run());
         }
         if (options.wholeSections().contains(TestKitSection.NAME)) {

@@ -31,7 +31,8 @@ record BenchmarkOptions(
         int port,
         boolean list,
         @Nullable String whyPrintOnly) {
-    private static final List<String> WHOLE_SECTIONS = List.of(DistanceSection.NAME, ZonesSection.NAME, TestKitSection.NAME);
+    private static final List<String> WHOLE_SECTIONS =
+            List.of(DistanceSection.NAME, ZonesSection.NAME, TestKitSection.NAME);
 
     /** With these, the brokers or the producers do not have their usual settings. */
     private static final List<String> TUNING = List.of(

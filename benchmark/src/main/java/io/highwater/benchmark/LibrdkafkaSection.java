@@ -19,14 +19,19 @@ record LibrdkafkaSection(double length, double size) {
 
     /** The first scenario warms the brokers up for the others. */
     Section section() {
-        return new Section(NAME, 3, false, false, List.of(
-                fixed("keyed-12", 12, 5_000, Until.ACKNOWLEDGED, 120),
-                fixed("keyed-100", 100, 5_000, Until.ACKNOWLEDGED, 10),
-                fixed("keyed-1", 1, 5_000, Until.ACKNOWLEDGED, 4),
-                highest(12),
-                highest(100),
-                highest(1),
-                fixed("group", 12, 500, Until.READ_BY_GROUP, 20)));
+        return new Section(
+                NAME,
+                3,
+                false,
+                false,
+                List.of(
+                        fixed("keyed-12", 12, 5_000, Until.ACKNOWLEDGED, 120),
+                        fixed("keyed-100", 100, 5_000, Until.ACKNOWLEDGED, 10),
+                        fixed("keyed-1", 1, 5_000, Until.ACKNOWLEDGED, 4),
+                        highest(12),
+                        highest(100),
+                        highest(1),
+                        fixed("group", 12, 500, Until.READ_BY_GROUP, 20)));
     }
 
     private Scenario fixed(String name, int partitions, int perSecond, Until until, int warmUpSeconds) {
@@ -47,7 +52,8 @@ record LibrdkafkaSection(double length, double size) {
     }
 
     static String title(int partitions, int rate, Until until) {
-        return title(partitions) + ", " + FigureRow.number(rate) + " records/s" + (until == Until.READ_BY_GROUP ? ", read by a group" : "");
+        return title(partitions) + ", " + FigureRow.number(rate) + " records/s"
+                + (until == Until.READ_BY_GROUP ? ", read by a group" : "");
     }
 
     private static String title(int partitions) {

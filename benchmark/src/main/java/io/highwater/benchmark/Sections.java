@@ -147,7 +147,7 @@ record Sections(double length, double size) {
                 new Section(PLAN, 1, false, false, List.of(plan())),
                 new Section("growth", 1, false, true, growths()),
                 new ApplicationsSection(length, size).section(),
-new LibrdkafkaSection(length, size).section(),
+                new LibrdkafkaSection(length, size).section(),
                 new FleetSection(length, size).section(),
                 new TieringSection(length, size).section(),
                 new TieringSection(length, size).s3(),

@@ -1,6 +1,5 @@
 package io.highwater.benchmark;
 
-import io.highwater.benchmark.load.LibrdkafkaClient;
 import io.highwater.benchmark.measure.Alternation;
 import io.highwater.benchmark.measure.Turn;
 import io.highwater.benchmark.network.IsolatedRun;
@@ -8,11 +7,9 @@ import io.highwater.benchmark.network.ZonesMain;
 import io.highwater.benchmark.nodes.Layout;
 import io.highwater.benchmark.nodes.Product;
 import io.highwater.benchmark.report.FigureRow;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * The loads of {@link LibrdkafkaSection} with a round trip of 2 ms between the nodes, on one cluster after the other.

@@ -18,7 +18,10 @@ public record HighestRateLoad(MeasuredCluster cluster, int partitions) implement
         int perSecond = client.highestRate();
         Turn turn = Turn.warm(watch.stop())
                 .median(LibrdkafkaClient.HIGHEST_RATE, perSecond)
-                .quotient(CLIENT_CORES, client.write(Math.max(1, perSecond), CLIENT_SECONDS).clientCpuSeconds(), CLIENT_SECONDS)
+                .quotient(
+                        CLIENT_CORES,
+                        client.write(Math.max(1, perSecond), CLIENT_SECONDS).clientCpuSeconds(),
+                        CLIENT_SECONDS)
                 .withoutRatio(CLIENT_CORES);
         client.verify();
         cluster.clear();

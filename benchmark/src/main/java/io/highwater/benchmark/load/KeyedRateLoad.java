@@ -13,7 +13,8 @@ public final class KeyedRateLoad implements MeasuredLoad {
     private final int perSecond;
     private final LibrdkafkaClient client;
 
-    public KeyedRateLoad(MeasuredCluster cluster, int partitions, int perSecond, LibrdkafkaClient.Until until) throws Exception {
+    public KeyedRateLoad(MeasuredCluster cluster, int partitions, int perSecond, LibrdkafkaClient.Until until)
+            throws Exception {
         this.cluster = cluster;
         this.perSecond = perSecond;
         client = new LibrdkafkaClient(cluster.clients(), cluster.createTopic(partitions, Map.of()), until);

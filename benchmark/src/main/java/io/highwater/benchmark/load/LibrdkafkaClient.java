@@ -1,6 +1,7 @@
 package io.highwater.benchmark.load;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.highwater.benchmark.measure.RateSearch;
 import io.highwater.benchmark.measure.Turn;
 import io.highwater.benchmark.nodes.MeasuredTopic;
@@ -38,8 +39,14 @@ public final class LibrdkafkaClient {
     /** Returns when each partition has a record. The process ends with the other clients. */
     public LibrdkafkaClient(OpenClients clients, MeasuredTopic topic, Until until) throws IOException {
         this.topic = topic;
-        process = new ProcessBuilder(PYTHON, "-c", script(), clients.servers(), topic.name(),
-                        Integer.toString(topic.partitionCount()), until == Until.ACKNOWLEDGED ? "acked" : "read")
+        process = new ProcessBuilder(
+                        PYTHON,
+                        "-c",
+                        script(),
+                        clients.servers(),
+                        topic.name(),
+                        Integer.toString(topic.partitionCount()),
+                        until == Until.ACKNOWLEDGED ? "acked" : "read")
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         clients.alsoClose(() -> process.destroyForcibly().onExit().join());
@@ -52,7 +59,8 @@ public final class LibrdkafkaClient {
     }
 
     static Optional<String> obstacle(String python) throws InterruptedException {
-        String advice = ". Run 'python3 -m venv DIR && DIR/bin/pip install confluent-kafka', and set PYTHON=DIR/bin/python";
+        String advice =
+                ". Run 'python3 -m venv DIR && DIR/bin/pip install confluent-kafka', and set PYTHON=DIR/bin/python";
         try {
             Process check = new ProcessBuilder(python, "-c", "import confluent_kafka")
                     .redirectError(ProcessBuilder.Redirect.DISCARD)
@@ -86,7 +94,9 @@ public final class LibrdkafkaClient {
     }
 
     private Writes ask(int perSecond, int records, int giveUpMs) throws IOException {
-        process.outputWriter(UTF_8).append(perSecond + " " + records + " " + giveUpMs + "\n").flush();
+        process.outputWriter(UTF_8)
+                .append(perSecond + " " + records + " " + giveUpMs + "\n")
+                .flush();
         return result();
     }
 
@@ -95,7 +105,8 @@ public final class LibrdkafkaClient {
         if (line == null) {
             throw new IOException("the client of librdkafka has ended; see its message above");
         }
-        long[] numbers = Stream.of(line.split(" ", -1)).mapToLong(Long::parseLong).toArray();
+        long[] numbers =
+                Stream.of(line.split(" ", -1)).mapToLong(Long::parseLong).toArray();
         Histogram latencies = Turn.latencies();
         for (int i = 2; i < numbers.length; i++) {
             latencies.recordValue(numbers[i]);

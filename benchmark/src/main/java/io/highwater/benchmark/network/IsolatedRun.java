@@ -83,7 +83,9 @@ public record IsolatedRun(Product product, Product other, Layout layout, int fir
     /** The MB/s of {@link DistanceMain}. Each setting is {@code name=value}. */
     public double atDistance(double length, List<String> settings) throws Exception {
         return Double.parseDouble(measured(start(
-                DistanceMain.class, Stream.concat(Stream.of(Double.toString(length)), settings.stream()).toList())));
+                DistanceMain.class,
+                Stream.concat(Stream.of(Double.toString(length)), settings.stream())
+                        .toList())));
     }
 
     /** The figures of each of {@link ZonesMain#ROWS}. */

@@ -1,6 +1,5 @@
 package io.highwater.benchmark.network;
 
-import java.util.stream.Stream;
 import io.highwater.benchmark.load.KeyedRateLoad;
 import io.highwater.benchmark.load.LibrdkafkaClient;
 import io.highwater.benchmark.measure.Stopwatch;
@@ -13,6 +12,7 @@ import io.highwater.benchmark.nodes.RoutedCluster;
 import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
+import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 import org.apache.kafka.clients.admin.NewTopic;
 
@@ -37,10 +37,13 @@ public final class ZonesMain {
     public static void main(String[] words) {
         IsolatedProcess.run(words, process -> {
             double length = Double.parseDouble(process.words().get(0));
-            RoutedCluster cluster = process.startCluster(List.of("log.segment.delete.delay.ms=100", "log.initial.task.delay.ms=100"));
+            RoutedCluster cluster =
+                    process.startCluster(List.of("log.segment.delete.delay.ms=100", "log.initial.task.delay.ms=100"));
             cluster.shareNamesWithPrograms();
             OpenClients clients = cluster.newClients(Map.of());
-            Poll.until("all brokers to be unfenced", () -> clients.admin().describeCluster().nodes().get().size() == Layout.BROKERS.size());
+            Poll.until(
+                    "all brokers to be unfenced",
+                    () -> clients.admin().describeCluster().nodes().get().size() == Layout.BROKERS.size());
             // Without the delay, because the JIT compilers wait for a number of requests.
             write(open(clients, "warm-up", ROWS.get(0)), ROWS.get(0), WARM_UP_SECONDS * length);
             delete(clients, "warm-up");
@@ -61,19 +64,25 @@ public final class ZonesMain {
     }
 
     private static Turn turn(String printed) {
-        double[] numbers = Stream.of(printed.split(" ", -1)).mapToDouble(Double::parseDouble).toArray();
-        Turn turn = Turn.warm(new Stopwatch.Cost(1, 0, numbers[0], 0)).value("p50, ms", numbers[1] / 1e3).value("p99, ms", numbers[2] / 1e3);
+        double[] numbers = Stream.of(printed.split(" ", -1))
+                .mapToDouble(Double::parseDouble)
+                .toArray();
+        Turn turn = Turn.warm(new Stopwatch.Cost(1, 0, numbers[0], 0))
+                .value("p50, ms", numbers[1] / 1e3)
+                .value("p99, ms", numbers[2] / 1e3);
         return numbers.length > 3 ? turn.value(LibrdkafkaClient.HIGHEST_RATE, numbers[3]) : turn;
     }
 
-    private static String measure(RoutedCluster cluster, LibrdkafkaClient client, Row row, double length) throws Exception {
+    private static String measure(RoutedCluster cluster, LibrdkafkaClient client, Row row, double length)
+            throws Exception {
         client.write(row.perSecond, 0.2);
         Stopwatch watch = cluster.stopwatch();
         Histogram micros = write(client, row, SECONDS * length);
         Stopwatch.Cost cost = watch.stop();
         String highest = row.until == LibrdkafkaClient.Until.ACKNOWLEDGED ? " " + client.highestRate() : "";
         client.verify();
-        return cost.brokerJit() / cost.seconds() + " " + micros.getValueAtPercentile(50) + " " + micros.getValueAtPercentile(99) + highest;
+        return cost.brokerJit() / cost.seconds() + " " + micros.getValueAtPercentile(50) + " "
+                + micros.getValueAtPercentile(99) + highest;
     }
 
     private static Histogram write(LibrdkafkaClient client, Row row, double seconds) throws Exception {
@@ -86,7 +95,10 @@ public final class ZonesMain {
     }
 
     private static LibrdkafkaClient open(OpenClients clients, String name, Row row) throws Exception {
-        clients.admin().createTopics(List.of(new NewTopic(name, row.partitions, (short) Layout.BROKERS.size()))).all().get();
+        clients.admin()
+                .createTopics(List.of(new NewTopic(name, row.partitions, (short) Layout.BROKERS.size())))
+                .all()
+                .get();
         MeasuredTopic topic = new MeasuredTopic(clients.admin(), name, row.partitions);
         Poll.until("the leaders of " + name, () -> topic.records() == 0);
         return new LibrdkafkaClient(clients, topic, row.until);

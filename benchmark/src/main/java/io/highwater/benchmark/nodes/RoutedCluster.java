@@ -1,11 +1,11 @@
 package io.highwater.benchmark.nodes;
 
-import java.nio.file.Files;
-import io.highwater.benchmark.measure.Stopwatch;
 import static java.util.stream.Collectors.joining;
 
+import io.highwater.benchmark.measure.Stopwatch;
 import java.io.IOException;
 import java.io.StringReader;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -95,8 +95,11 @@ public final class RoutedCluster {
 
     /** Lets programs other than Java resolve the nodes' current names, in this mount namespace alone. */
     public void shareNamesWithPrograms() throws IOException {
-        Path hosts = Files.write(directory.resolve("etc-hosts"),
-                layout.nodes().stream().map(id -> router.address(id) + " " + HostsFiles.name(id)).toList());
+        Path hosts = Files.write(
+                directory.resolve("etc-hosts"),
+                layout.nodes().stream()
+                        .map(id -> router.address(id) + " " + HostsFiles.name(id))
+                        .toList());
         workspace.run(List.of("mount", "--bind", hosts.toString(), "/etc/hosts"), workspace.log("mount"));
     }
 

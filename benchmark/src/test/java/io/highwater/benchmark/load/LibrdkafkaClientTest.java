@@ -1,6 +1,7 @@
 package io.highwater.benchmark.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import org.junit.jupiter.api.Test;
 
 class LibrdkafkaClientTest {

@@ -1,6 +1,7 @@
 package io.highwater.benchmark.measure;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.Set;
@@ -13,7 +14,8 @@ class RateSearchTest {
             int limit = next;
             Set<Integer> tried = new HashSet<>();
 
-            assertThat(RateSearch.highest(rate -> !tried.add(rate) && rate <= limit)).isBetween(limit * 4 / 5, limit);
+            assertThat(RateSearch.highest(rate -> !tried.add(rate) && rate <= limit))
+                    .isBetween(limit * 4 / 5, limit);
         }
     }
 

@@ -1,10 +1,10 @@
 package io.highwater.broker.api;
 
-import java.util.Map;
-import java.util.function.Predicate;
 import io.highwater.wire.api.ApiSupport;
 import io.highwater.wire.api.VersionRange;
 import io.vertx.core.Future;
+import java.util.Map;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.message.ApiVersionsRequestData;

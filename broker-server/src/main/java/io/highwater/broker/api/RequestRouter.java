@@ -204,7 +204,7 @@ public final class RequestRouter {
     public static final class Builder {
         private final ListenerRole role;
         private final Map<ApiKeys, Route<?>> routes = new EnumMap<>(ApiKeys.class);
-private final Map<ApiKeys, Predicate<String>> offers = new EnumMap<>(ApiKeys.class);
+        private final Map<ApiKeys, Predicate<String>> offers = new EnumMap<>(ApiKeys.class);
         private Supplier<@Nullable String> whyClientsMustLeave = () -> null;
 
         private Builder(ListenerRole role) {

@@ -47,11 +47,12 @@ final class NetworkSettings {
         metrics.add(memory);
         return new NetworkContext(
                 new SocketSettings(
-                        config.getInt("socket.request.max.bytes"),
-                        config.getInt("socket.send.buffer.bytes"),
-                        config.getInt("socket.receive.buffer.bytes"),
-                        config.getInt("socket.listen.backlog.size"),
-                        config.getLong("connections.max.idle.ms")).withPipelining(config.getBoolean("highwater.produce.pipelining.enable")),
+                                config.getInt("socket.request.max.bytes"),
+                                config.getInt("socket.send.buffer.bytes"),
+                                config.getInt("socket.receive.buffer.bytes"),
+                                config.getInt("socket.listen.backlog.size"),
+                                config.getLong("connections.max.idle.ms"))
+                        .withPipelining(config.getBoolean("highwater.produce.pipelining.enable")),
                 memory,
                 new LongWork(memory),
                 connectionLimits(config, memory),

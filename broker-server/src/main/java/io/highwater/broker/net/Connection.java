@@ -1,8 +1,5 @@
 package io.highwater.broker.net;
 
-import io.netty.buffer.Unpooled;
-import io.netty.channel.socket.DuplexChannelConfig;
-import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.api.Client;
 import io.highwater.broker.api.LongWork;
@@ -31,9 +28,12 @@ import io.highwater.wire.frame.LimitException;
 import io.highwater.wire.frame.Request;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.channel.socket.DuplexChannelConfig;
 import io.netty.handler.codec.DecoderException;
 import io.netty.util.AttributeKey;
 import io.vertx.core.AsyncResult;
@@ -41,7 +41,6 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.io.IOException;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.function.BooleanSupplier;
 import javax.net.ssl.SSLException;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -194,17 +193,17 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
         client = known;
         owner = known.owner();
         if (peer == PeerKind.CLIENT) {
- peer = PeerKind.of(known);
-}
+            peer = PeerKind.of(known);
+        }
         memory.use(budget.pool(Pool.FRAMES));
     }
 
     /** Whether to stop reading, because the last frame belongs to a login and is still being handled. */
     void hold(boolean stop) {
-if (stop) {
-move(Phase.OPEN, Phase.LOGIN);
-} else {
-move(Phase.LOGIN, Phase.OPEN);
+        if (stop) {
+            move(Phase.OPEN, Phase.LOGIN);
+        } else {
+            move(Phase.LOGIN, Phase.OPEN);
             decoder.resume();
         }
     }
@@ -591,7 +590,8 @@ move(Phase.LOGIN, Phase.OPEN);
      * another one or for its quota. Then the socket is not read, so nothing else would notice that the client is gone.
      */
     boolean mayBeIdle() {
-        return quota.isPaused() || phase == Phase.INPUT_ENDED
+        return quota.isPaused()
+                || phase == Phase.INPUT_ENDED
                 || (responses.size() == 0 ? !decoder.isWaiting() && !decoding.isBusy() : decoder.isWaiting());
     }
 

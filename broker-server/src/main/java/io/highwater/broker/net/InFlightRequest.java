@@ -1,7 +1,6 @@
 package io.highwater.broker.net;
 
 import io.highwater.broker.api.ApiRequest;
-import io.highwater.broker.api.ProducedBatch;
 import io.highwater.broker.api.RequestMemory;
 import io.highwater.broker.metrics.AnsweredRequest;
 import io.highwater.wire.frame.Request;
@@ -9,7 +8,6 @@ import io.vertx.core.AsyncResult;
 import io.vertx.core.Handler;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.common.message.FetchRequestData;
-import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.requests.FetchRequest;
@@ -55,7 +53,12 @@ final class InFlightRequest
 
     /** @param frame released by this object; null if the body does not refer to it */
     InFlightRequest(
-            Connection connection, Request request, RequestCost cost, long arrivalNanos, @Nullable Frame frame, UnansweredBatches.@Nullable Write write) {
+            Connection connection,
+            Request request,
+            RequestCost cost,
+            long arrivalNanos,
+            @Nullable Frame frame,
+            UnansweredBatches.@Nullable Write write) {
         this.connection = connection;
         this.request = request;
         this.cost = cost;

@@ -5,7 +5,6 @@ import io.highwater.wire.api.ApiSupport;
 import io.highwater.wire.frame.FrameException;
 import io.highwater.wire.frame.Request;
 import io.highwater.wire.frame.RequestReader;
-import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 

@@ -28,9 +28,7 @@ final class ResponseOrder {
     boolean mayBegin(int apiKey, Clock clock) {
         InFlightRequest last = requests.peekLast();
         boolean mayBegin = last == null
-                || (apiKey == ApiKeys.PRODUCE.id
-                        && last.api() == ApiKeys.PRODUCE
-                        && requests.size() < maxInFlight);
+                || (apiKey == ApiKeys.PRODUCE.id && last.api() == ApiKeys.PRODUCE && requests.size() < maxInFlight);
         if (last != null && !mayBegin && (!last.isFetchOfConsumer() || endsWait(apiKey, clock.nanos()))) {
             last.onFollowed();
         }

@@ -32,6 +32,7 @@ public record SocketSettings(
 
     /** These settings with or without pipelined writes. */
     public SocketSettings withPipelining(boolean enable) {
-        return new SocketSettings(maxRequestBytes, sendBufferBytes, receiveBufferBytes, backlog, maxIdleMs, stallMs, maxLoginMs, enable);
+        return new SocketSettings(
+                maxRequestBytes, sendBufferBytes, receiveBufferBytes, backlog, maxIdleMs, stallMs, maxLoginMs, enable);
     }
 }

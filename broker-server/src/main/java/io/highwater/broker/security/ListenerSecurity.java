@@ -1,6 +1,5 @@
 package io.highwater.broker.security;
 
-import java.util.function.BiFunction;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.ListenerEndpoint;
 import io.highwater.controlplane.access.PluginThreads;
@@ -11,7 +10,7 @@ import java.util.Objects;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
 import org.apache.kafka.common.network.ChannelBuilders;

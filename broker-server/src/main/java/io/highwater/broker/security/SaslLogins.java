@@ -1,6 +1,5 @@
 package io.highwater.broker.security;
 
-import java.util.function.BiFunction;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.ListenerEndpoint;
 import java.net.InetSocketAddress;
@@ -9,6 +8,7 @@ import java.nio.channels.SocketChannel;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import javax.security.auth.Subject;
 import org.apache.kafka.common.KafkaException;
@@ -80,7 +80,15 @@ public final class SaslLogins implements AutoCloseable {
             }
         }
         return new SaslLogins(
-                new Builder(ConnectionMode.SERVER, contexts, listener.protocol(), name, null, users, tokens, version -> versions.apply(version, SaslExchange.currentSoftware())),
+                new Builder(
+                        ConnectionMode.SERVER,
+                        contexts,
+                        listener.protocol(),
+                        name,
+                        null,
+                        users,
+                        tokens,
+                        version -> versions.apply(version, SaslExchange.currentSoftware())),
                 configs);
     }
 

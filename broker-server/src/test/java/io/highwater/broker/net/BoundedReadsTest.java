@@ -1,7 +1,7 @@
 package io.highwater.broker.net;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.highwater.broker.limits.memory.MemoryBudget;
 import io.highwater.broker.limits.memory.Pool;

@@ -30,16 +30,12 @@ final class EmbeddedConnections {
     }
 
     EmbeddedChannel open(InetSocketAddress from) {
-return open(from, NetworkFixture.SOCKETS);
-}
+        return open(from, NetworkFixture.SOCKETS);
+    }
 
-EmbeddedChannel open(InetSocketAddress from, SocketSettings sockets) {
+    EmbeddedChannel open(InetSocketAddress from, SocketSettings sockets) {
         var connection = new Connection(
-                client(from),
-                network.router(),
-                network.context(sockets),
-                slices,
-                new RefusedClientLog("closed"));
+                client(from), network.router(), network.context(sockets), slices, new RefusedClientLog("closed"));
         var channel = new EmbeddedChannel(connection.decoder(), connection);
         channel.freezeTime();
         channels.add(channel);

@@ -1,7 +1,5 @@
 package io.highwater.broker.net;
 
-import io.vertx.core.internal.VertxInternal;
-import io.netty.util.concurrent.EventExecutor;
 import static org.awaitility.Awaitility.await;
 
 import io.highwater.broker.api.ApiRequest;
@@ -20,10 +18,12 @@ import io.highwater.broker.time.SkippingClock;
 import io.highwater.controlplane.access.AccessRule;
 import io.highwater.controlplane.access.Authorizer;
 import io.highwater.wire.api.ListenerRole;
+import io.netty.util.concurrent.EventExecutor;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
+import io.vertx.core.internal.VertxInternal;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -3,6 +3,7 @@ package io.highwater.broker.net;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
@@ -19,7 +20,8 @@ class PausedReadsTest {
     @Test
     void aResetNeitherClosesAPausedChannelNorKeepsItsLoopBusy() throws Exception {
         AtomicInteger attempts = new AtomicInteger();
-        var refusing = new BoundedReads(new FixedRecvByteBufAllocator(100), () -> 1, () -> attempts.incrementAndGet() > 0);
+        var refusing =
+                new BoundedReads(new FixedRecvByteBufAllocator(100), () -> 1, () -> attempts.incrementAndGet() > 0);
         try (NetworkFixture network = new NetworkFixture();
                 ServerSocket peer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             assumeTrue(network.vertx.isNativeTransportEnabled());

@@ -1,6 +1,5 @@
 package io.highwater.broker.net;
 
-import java.util.List;
 import static io.highwater.broker.net.NetworkFixture.DAY_MS;
 import static io.highwater.broker.time.SkippingClock.HOUR_MS;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -19,6 +18,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.SaslAuthenticateRequestData;

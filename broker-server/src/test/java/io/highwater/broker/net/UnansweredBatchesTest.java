@@ -1,6 +1,7 @@
 package io.highwater.broker.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.highwater.broker.limits.memory.MemoryPool;
 import io.highwater.broker.limits.queue.ClientTimeSlices;
 import io.highwater.broker.net.NetworkFixture.Call;
@@ -32,7 +33,8 @@ class UnansweredBatchesTest {
 
     private final NetworkFixture network = new NetworkFixture();
     private final EmbeddedChannel loop = new EmbeddedChannel();
-    private final EmbeddedConnections connections = new EmbeddedConnections(network, new ClientTimeSlices(loop.eventLoop()));
+    private final EmbeddedConnections connections =
+            new EmbeddedConnections(network, new ClientTimeSlices(loop.eventLoop()));
     private final List<Call> begun = new ArrayList<>();
     private EmbeddedChannel channel = open(true);
 
@@ -47,14 +49,19 @@ class UnansweredBatchesTest {
                 return WireClient.frame(id, new HeartbeatRequestData(), 0);
             }
             ProduceRequestData body = Messages.write(acks, isIdempotent);
-            PartitionProduceData batch = body.topicData().iterator().next().partitionData().get(0);
+            PartitionProduceData batch =
+                    body.topicData().iterator().next().partitionData().get(0);
             body.topicData().clear();
             for (TopicPartition each : partitions) {
                 Uuid topicId = new Uuid(7, each.topic().charAt(0));
                 if (body.topicData().find(each.topic(), topicId) == null) {
-                    body.topicData().add(new TopicProduceData().setName(each.topic()).setTopicId(topicId));
+                    body.topicData()
+                            .add(new TopicProduceData().setName(each.topic()).setTopicId(topicId));
                 }
-                body.topicData().find(each.topic(), topicId).partitionData().add(batch.duplicate().setIndex(each.partition()));
+                body.topicData()
+                        .find(each.topic(), topicId)
+                        .partitionData()
+                        .add(batch.duplicate().setIndex(each.partition()));
             }
             return WireClient.frame(id, body, version);
         }
@@ -82,7 +89,8 @@ class UnansweredBatchesTest {
 
             int due = 0;
             for (int answered = 0; answered < sent.size(); answered += takeResponses()) {
-                while (due < sent.size() && (due == answered || (pipelines && mayOverlap(sent.subList(answered, due + 1))))) {
+                while (due < sent.size()
+                        && (due == answered || (pipelines && mayOverlap(sent.subList(answered, due + 1))))) {
                     due++;
                 }
                 assertThat(begun.stream().map(Call::correlationId).toList())
@@ -108,7 +116,8 @@ class UnansweredBatchesTest {
         send(List.of(write(1), write(1)));
         byte[] large = write(200).frame(2);
 
-        channel.writeInbound(Unpooled.wrappedBuffer(large, 0, 100), Unpooled.wrappedBuffer(large, 100, large.length - 100));
+        channel.writeInbound(
+                Unpooled.wrappedBuffer(large, 0, 100), Unpooled.wrappedBuffer(large, 100, large.length - 100));
         settle();
 
         assertThat(network.frames.usedBytes()).isEqualTo(others.bytes());
@@ -120,7 +129,8 @@ class UnansweredBatchesTest {
 
     private static boolean mayOverlap(List<Sent> requests) {
         List<Sent> doubled = requests.stream().filter(Sent::isDoubled).toList();
-        List<TopicPartition> batches = doubled.stream().flatMap(each -> each.partitions.stream()).toList();
+        List<TopicPartition> batches =
+                doubled.stream().flatMap(each -> each.partitions.stream()).toList();
         return requests.stream().noneMatch(each -> each.partitions.isEmpty())
                 && doubled.stream().map(Sent::version).distinct().count() <= 1
                 && batches.stream().allMatch(each -> Collections.frequency(batches, each) <= 2);
@@ -135,11 +145,18 @@ class UnansweredBatchesTest {
     }
 
     private static Sent write(int partitions) {
-        return new Sent(IntStream.range(0, partitions).mapToObj(n -> new TopicPartition("a", n)).toList(), BY_ID, -1, false);
+        return new Sent(
+                IntStream.range(0, partitions)
+                        .mapToObj(n -> new TopicPartition("a", n))
+                        .toList(),
+                BY_ID,
+                -1,
+                false);
     }
 
     private EmbeddedChannel open(boolean pipelines) {
-        return connections.open(new InetSocketAddress("127.0.0.1", 1), NetworkFixture.SOCKETS.withPipelining(pipelines));
+        return connections.open(
+                new InetSocketAddress("127.0.0.1", 1), NetworkFixture.SOCKETS.withPipelining(pipelines));
     }
 
     private void send(List<Sent> requests) {

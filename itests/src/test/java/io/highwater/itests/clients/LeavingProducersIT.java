@@ -2,16 +2,11 @@ package io.highwater.itests.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+
+import io.highwater.broker.security.TestCertificates;
 import io.highwater.itests.rig.NodeProcess;
 import io.highwater.itests.rig.ProcessCluster;
 import io.highwater.itests.rig.Program;
-import io.highwater.broker.security.TestCertificates;
-import org.apache.kafka.common.compress.Compression;
-import org.apache.kafka.common.message.ProduceRequestData;
-import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
-import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
-import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.SimpleRecord;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -32,6 +27,12 @@ import javax.net.ssl.TrustManagerFactory;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
+import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.ApiVersionsRequest;
 import org.apache.kafka.common.requests.ProduceRequest;
@@ -98,7 +99,10 @@ class LeavingProducersIT {
             NodeProcess node = cluster.node(1);
             node.addSettings(certificates.issue("broker").pemSettings());
             cluster.start();
-            cluster.admin().createTopics(List.of(new NewTopic(TOPIC, cases.size(), (short) 1))).all().get();
+            cluster.admin()
+                    .createTopics(List.of(new NewTopic(TOPIC, cases.size(), (short) 1)))
+                    .all()
+                    .get();
             await().ignoreExceptions().until(() -> stored(cluster, cases).size() == cases.size());
             SSLSocketFactory tls = trusting(certificates);
             for (Case each : cases) {
@@ -169,7 +173,8 @@ class LeavingProducersIT {
 
     private static void writeAndLeave(Producer producer, int partition) throws IOException {
         Case plan = producer.plan;
-        var batch = new PartitionProduceData().setIndex(partition)
+        var batch = new PartitionProduceData()
+                .setIndex(partition)
                 .setRecords(MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[1])));
         var body = new ProduceRequestData().setAcks((short) plan.acks).setTimeoutMs(60_000);
         body.topicData().add(new TopicProduceData().setName(TOPIC).setPartitionData(List.of(batch)));
@@ -209,13 +214,21 @@ class LeavingProducersIT {
             ends.put(new TopicPartition(TOPIC, partition), OffsetSpec.latest());
         }
         Map<Case, Long> stored = new HashMap<>();
-        cluster.admin().listOffsets(ends).all().get().forEach((of, end) -> stored.put(cases.get(of.partition()), end.offset()));
+        cluster.admin()
+                .listOffsets(ends)
+                .all()
+                .get()
+                .forEach((of, end) -> stored.put(cases.get(of.partition()), end.offset()));
         return stored;
     }
 
     private static byte[] frame(AbstractRequest request) {
-        ByteBuffer bytes = request.serializeWithHeader(new RequestHeader(request.apiKey(), request.version(), "raw", 1));
-        return ByteBuffer.allocate(Integer.BYTES + bytes.remaining()).putInt(bytes.remaining()).put(bytes).array();
+        ByteBuffer bytes =
+                request.serializeWithHeader(new RequestHeader(request.apiKey(), request.version(), "raw", 1));
+        return ByteBuffer.allocate(Integer.BYTES + bytes.remaining())
+                .putInt(bytes.remaining())
+                .put(bytes)
+                .array();
     }
 
     private static void skipResponse(Socket socket) throws IOException {
@@ -227,7 +240,8 @@ class LeavingProducersIT {
         KeyStore authorities = KeyStore.getInstance("PKCS12");
         authorities.load(null, null);
         try (InputStream in = Files.newInputStream(certificates.authority())) {
-            authorities.setCertificateEntry("authority", CertificateFactory.getInstance("X.509").generateCertificate(in));
+            authorities.setCertificateEntry(
+                    "authority", CertificateFactory.getInstance("X.509").generateCertificate(in));
         }
         TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
         trust.init(authorities);

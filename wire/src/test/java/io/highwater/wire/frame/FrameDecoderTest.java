@@ -8,7 +8,6 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,19 +26,19 @@ class FrameDecoderTest {
 
     private final List<Integer> asked = new ArrayList<>();
     private boolean open = true;
-private boolean mayRead = true;
+    private boolean mayRead = true;
 
     private final FrameDecoder decoder = new FrameDecoder(MAX_BYTES, new FrameGate() {
-@Override
-public boolean admit(int frameBytes, boolean isWhole, int apiKey) {
-asked.add(frameBytes);
-return open;
-}
+        @Override
+        public boolean admit(int frameBytes, boolean isWhole, int apiKey) {
+            asked.add(frameBytes);
+            return open;
+        }
 
-@Override
-public boolean mayRead() {
-return mayRead;
-}
+        @Override
+        public boolean mayRead() {
+            return mayRead;
+        }
     });
     private final EmbeddedChannel channel = new EmbeddedChannel();
 

@@ -1,8 +1,5 @@
 package io.highwater.broker.api.telemetry;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import org.apache.kafka.common.message.ApiVersionsRequestData;
-import org.apache.kafka.common.message.ApiVersionsResponseData;
 import static io.highwater.broker.api.telemetry.OtlpPayloads.gauge;
 import static io.highwater.broker.api.telemetry.OtlpPayloads.payload;
 import static io.highwater.broker.api.telemetry.TelemetryRoom.MAX_BYTES;
@@ -20,6 +17,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.GetTelemetrySubscriptionsRequestData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.CompressionType;
@@ -29,6 +28,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** What clients are asked for, and which errors they get. Ids and errors are those that Kafka 4.4.0 gives. */
@@ -46,7 +46,13 @@ class TelemetryRulesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"apache-kafka-java, true", "'', true", "librdkafka, false", "confluent-kafka-dotnet, false", "own, false"})
+    @CsvSource({
+        "apache-kafka-java, true",
+        "'', true",
+        "librdkafka, false",
+        "confluent-kafka-dotnet, false",
+        "own, false"
+    })
     void withoutASubscriptionOrAPluginOnlyJavaIsOfferedTelemetry(String software, boolean always) {
         assertThat(offeredApis(software)).isEqualTo(always ? 2 : 0);
         room.subscribe("all", EVERYTHING);

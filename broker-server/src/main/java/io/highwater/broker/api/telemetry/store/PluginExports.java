@@ -32,8 +32,8 @@ final class PluginExports implements AutoCloseable {
     }
 
     boolean isEmpty() {
-return exporters.get().isEmpty();
-}
+        return exporters.get().isEmpty();
+    }
 
     /** Completes with INVALID_RECORD if an exporter fails while the response waits. */
     synchronized CompletableFuture<Errors> export(TelemetryClient client, TelemetryPush push) {
