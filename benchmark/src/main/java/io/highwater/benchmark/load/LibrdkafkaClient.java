@@ -33,7 +33,7 @@ public final class LibrdkafkaClient {
         READ_BY_GROUP
     }
 
-    /** @param latencies in microseconds, of at most 5,000 records a second */
+    /** The latencies are in microseconds, of at most 5,000 records a second */
     public record Writes(long records, double clientCpuSeconds, Histogram latencies) {}
 
     /** Returns when each partition has a record. The process ends with the other clients. */
