@@ -273,9 +273,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
         if (decoding.isBusy()) {
             return ReadPause.DECODING;
         }
-        // Only decoding shows its partitions. If it is then held, it keeps its memory for as long as a follower hangs.
         if (takesMemory && !batches.isEmpty() && !memory.isPlentiful()) {
-            return ReadPause.UNANSWERED_BATCHES;
+            return ReadPause.SCARCE_MEMORY;
         }
         if (!context().channel().isWritable()) {
             return ReadPause.UNREAD_RESPONSES;

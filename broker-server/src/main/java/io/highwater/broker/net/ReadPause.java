@@ -25,6 +25,12 @@ enum ReadPause {
      */
     UNANSWERED_BATCHES,
 
+    /**
+     * Memory for frames is scarce, and a large write may be such a third batch, which only decoding shows. It would then
+     * keep its memory for as long as a follower hangs.
+     */
+    SCARCE_MEMORY,
+
     /** The last request waits for a worker, or for the memory to decode it. */
     DECODING,
 

@@ -219,8 +219,8 @@ final class ProduceHandler implements ApiHandler<ProduceRequestData> {
         }
 
         /**
-         * Whether the client has gone and so knows nothing of the rest of its records. Without this, one that connects
-         * again and again could fill the queue. With acks=0 it may well go once all is sent.
+         * Whether this broker has closed the connection, so that the client will send the rest of its records again. With
+         * acks=0 it will not. A close by the client shows only after the append.
          */
         private boolean isGivenUp() {
             return body.acks() != 0 && request.client().closed().isComplete();
