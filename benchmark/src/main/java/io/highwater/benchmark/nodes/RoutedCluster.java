@@ -2,8 +2,10 @@ package io.highwater.benchmark.nodes;
 
 import static java.util.stream.Collectors.joining;
 
+import io.highwater.benchmark.measure.Stopwatch;
 import java.io.IOException;
 import java.io.StringReader;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -89,6 +91,20 @@ public final class RoutedCluster {
                 "bootstrap.servers",
                 Layout.BROKERS.stream().map(id -> endpoint(id, firstPort)).collect(joining(",")));
         return new OpenClients(all);
+    }
+
+    /** Lets programs other than Java resolve the nodes' current names, in this mount namespace alone. */
+    public void shareNamesWithPrograms() throws IOException {
+        Path hosts = Files.write(
+                directory.resolve("etc-hosts"),
+                layout.nodes().stream()
+                        .map(id -> router.address(id) + " " + HostsFiles.name(id))
+                        .toList());
+        workspace.run(List.of("mount", "--bind", hosts.toString(), "/etc/hosts"), workspace.log("mount"));
+    }
+
+    public Stopwatch stopwatch() throws IOException {
+        return new Stopwatch(startedNodes().stream().map(MeasuredNode::pid).toList());
     }
 
     public MeasuredNode node(int id) {

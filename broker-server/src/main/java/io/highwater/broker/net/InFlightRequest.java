@@ -1,7 +1,6 @@
 package io.highwater.broker.net;
 
 import io.highwater.broker.api.ApiRequest;
-import io.highwater.broker.api.ProducedBatch;
 import io.highwater.broker.api.RequestMemory;
 import io.highwater.broker.metrics.AnsweredRequest;
 import io.highwater.wire.frame.Request;
@@ -9,7 +8,6 @@ import io.vertx.core.AsyncResult;
 import io.vertx.core.Handler;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.common.message.FetchRequestData;
-import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.requests.FetchRequest;
@@ -29,7 +27,7 @@ final class InFlightRequest
     private final RequestCost cost;
     private final long arrivalNanos;
     private final AtomicReference<@Nullable Frame> frame;
-    private final boolean isDoubledByRetry;
+    private final UnansweredBatches.@Nullable Write write;
 
     /** When the handler returned. Event loop only. */
     private long handledNanos;
@@ -55,19 +53,23 @@ final class InFlightRequest
 
     /** @param frame released by this object; null if the body does not refer to it */
     InFlightRequest(
-            Connection connection, Request request, RequestCost cost, long arrivalNanos, @Nullable Frame frame) {
+            Connection connection,
+            Request request,
+            RequestCost cost,
+            long arrivalNanos,
+            @Nullable Frame frame,
+            UnansweredBatches.@Nullable Write write) {
         this.connection = connection;
         this.request = request;
         this.cost = cost;
         this.arrivalNanos = arrivalNanos;
         this.frame = new AtomicReference<>(frame);
-        this.isDoubledByRetry =
-                request.body() instanceof ProduceRequestData body && ProducedBatch.isDoubledByRetry(body);
+        this.write = write;
     }
 
-    /** See {@link ProducedBatch#isDoubledByRetry}. */
-    boolean isDoubledByRetry() {
-        return isDoubledByRetry;
+    /** Its batches, if a retry would double them. */
+    UnansweredBatches.@Nullable Write write() {
+        return write;
     }
 
     boolean isFetchOfConsumer() {

@@ -10,7 +10,7 @@ import java.util.Objects;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
 import org.apache.kafka.common.network.ChannelBuilders;
@@ -91,7 +91,7 @@ public final class ListenerSecurity implements AutoCloseable {
             ListenerEndpoint listener,
             CredentialCache users,
             DelegationTokenCache tokens,
-            Function<Short, ApiVersionsResponse> versions) {
+            BiFunction<Short, String, ApiVersionsResponse> versions) {
         SecurityProtocol protocol = listener.protocol();
         if (protocol == SecurityProtocol.PLAINTEXT && !hasPrincipalBuilder(config)) {
             return new ListenerSecurity(listener.name());

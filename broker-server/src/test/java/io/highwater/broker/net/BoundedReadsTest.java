@@ -1,6 +1,7 @@
 package io.highwater.broker.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.highwater.broker.limits.memory.MemoryBudget;
 import io.highwater.broker.limits.memory.Pool;
@@ -25,7 +26,7 @@ class BoundedReadsTest {
     @Test
     void fewConnectionsReadAllTheyWantUnlessTheyWait() {
         assertThat(readBytes(100, false)).isEqualTo(WANTED_BYTES);
-        assertThat(readBytes(100, true)).isEqualTo(BoundedReads.MIN_BYTES);
+        assertThatThrownBy(() -> readBytes(100, true)).isInstanceOf(PausedReads.RefusedReadException.class);
     }
 
     private static int readBytes(int connections, boolean isWaiting) {

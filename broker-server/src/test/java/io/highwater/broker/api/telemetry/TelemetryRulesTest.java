@@ -17,6 +17,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.GetTelemetrySubscriptionsRequestData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.CompressionType;
@@ -26,6 +28,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** What clients are asked for, and which errors they get. Ids and errors are those that Kafka 4.4.0 gives. */
@@ -40,6 +43,30 @@ class TelemetryRulesTest {
     @AfterEach
     void close() {
         room.close();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "apache-kafka-java, true",
+        "'', true",
+        "librdkafka, false",
+        "confluent-kafka-dotnet, false",
+        "own, false"
+    })
+    void withoutASubscriptionOrAPluginOnlyJavaIsOfferedTelemetry(String software, boolean always) {
+        assertThat(offeredApis(software)).isEqualTo(always ? 2 : 0);
+        room.subscribe("all", EVERYTHING);
+        assertThat(offeredApis(software)).isEqualTo(2);
+        room.subscribe("all", Map.of());
+        assertThat(offeredApis(software)).isEqualTo(always ? 2 : 0);
+        room.exporters.add(push -> {});
+        assertThat(offeredApis(software)).isEqualTo(2);
+    }
+
+    /** Without ApiVersions itself. */
+    private int offeredApis(String software) {
+        var response = client.send(new ApiVersionsRequestData().setClientSoftwareName(software));
+        return ((ApiVersionsResponseData) response.result()).apiKeys().size() - 1;
     }
 
     @Test
