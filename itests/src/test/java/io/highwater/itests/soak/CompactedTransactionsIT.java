@@ -53,6 +53,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("soak")
 class CompactedTransactionsIT {
     private static final String TOPIC = "balances";
+    private static final String SERVES = "serves after";
     private static final int PARTITIONS = 3;
     private static final int PRODUCERS = 3;
     private static final int KEYS_PER_PRODUCER = 500;
@@ -82,6 +83,7 @@ class CompactedTransactionsIT {
             @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory) throws Exception {
         try (ProcessCluster cluster = ProcessCluster.in(directory)
                 .nodes(3, Program.HIGHWATER)
+                .timeout(CommittedReads.TIMEOUT)
                 .javaOptions("-XX:ActiveProcessorCount=16", "-ea:io.highwater...", "-Dhighwater.log.level=INFO")
                 .settings("highwater.cluster.id=" + ProcessCluster.CLUSTER_ID, """
                         min.insync.replicas=2
@@ -227,7 +229,7 @@ class CompactedTransactionsIT {
                 cluster.node(leader).kill();
                 count("leaders killed", 1);
                 cluster.node(leader).start();
-                cluster.node(leader).awaitServing();
+                await("the restart").until(cluster.node(leader)::consoleSinceStart, log -> log.contains(SERVES));
             } else {
                 electNext(admin, partition, leader);
             }
