@@ -270,7 +270,7 @@ class CompactedTransactionsIT {
         assertThat(node.isRunning()).as("node %d runs", node.id()).isTrue();
         assertThat(log.lines().filter(line -> line.contains("AssertionError"))).isEmpty();
         count(
-                "compactions on node " + node.id(),
+                "compactions",
                 log.lines()
                         .filter(line -> line.contains(TOPIC) && line.contains("compacted up to"))
                         .count());
