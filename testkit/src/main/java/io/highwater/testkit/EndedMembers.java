@@ -85,6 +85,7 @@ final class EndedMembers {
             Member member = new Member(group.groupId(), each.getKey());
             MemberConnections.Presence presence = connections.presenceOf(member, each.getValue(), coordinator);
             if (presence == MemberConnections.Presence.ENDED) {
+                LOG.info("{} is removed from its group, because its connections are closed", member);
                 ask(socket, leave(type, member));
             } else if (presence == MemberConnections.Presence.MAY_RETURN && mayWait) {
                 obstacle = member + " may connect again";
