@@ -8,6 +8,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.PendingWriteQueue;
 import io.netty.util.ReferenceCountUtil;
+import java.io.UncheckedIOException;
 import java.nio.channels.ClosedChannelException;
 import org.jspecify.annotations.Nullable;
 
@@ -64,12 +65,24 @@ final class EncryptionWindow extends ChannelDuplexHandler {
     }
 
     private void passOn(ChannelHandlerContext ctx) {
+        try {
+            writePortion(ctx);
+            ctx.flush();
+        } catch (UncheckedIOException truncated) {
+            ctx.fireExceptionCaught(truncated.getCause());
+        }
+    }
+
+    /** Truncated records refuse their reader index. TLS gets only slices of records, so that this happens here. */
+    private void writePortion(ChannelHandlerContext ctx) {
         int room = portionBytes;
         while (!isFull && queue().current() instanceof ByteBuf next) {
-            int sizeBytes = next.readableBytes();
+            int sizeBytes = next.writerIndex() - next.readerIndex();
             if (sizeBytes < room) {
                 room -= sizeBytes;
-                ChannelFuture unused = queue().removeAndWrite();
+                ChannelFuture unused = next.isReadOnly()
+                        ? ctx.write(next.retainedSlice(), queue().remove())
+                        : queue().removeAndWrite();
             } else {
                 isFull = true;
                 ctx.write(next.readRetainedSlice(room))
@@ -79,7 +92,6 @@ final class EncryptionWindow extends ChannelDuplexHandler {
                 }
             }
         }
-        ctx.flush();
     }
 
     private void onRoom(ChannelHandlerContext ctx) {

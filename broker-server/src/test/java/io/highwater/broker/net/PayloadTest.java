@@ -1,11 +1,13 @@
 package io.highwater.broker.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.highwater.broker.net.NetworkFixture.Call;
 import io.highwater.wire.frame.LeasedRecords;
 import java.io.IOException;
+import java.net.SocketTimeoutException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,7 +15,9 @@ import java.util.Arrays;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -22,6 +26,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class PayloadTest {
@@ -125,6 +130,41 @@ class PayloadTest {
         client.close();
 
         await().until(() -> released.get() == 1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+    void aResponseWhoseRecordsAreTruncatedIsNotCompleted(boolean epoll, boolean asFile, @TempDir Path dir)
+            throws Exception {
+        int sizeBytes = 50_000_000;
+        try (NetworkFixture own = new NetworkFixture(NetworkFixture.SOCKETS, TestSecurity.plaintext(), epoll);
+                FileChannel file = FileChannel.open(Files.write(dir.resolve("segment"), new byte[sizeBytes]))) {
+            truncateWhileSending(
+                    own,
+                    own.connect(),
+                    release -> asFile
+                            ? LeasedRecords.file(file, 0, sizeBytes, release)
+                            : LeasedRecords.mapped(Messages.direct(new byte[sizeBytes]), release));
+        }
+    }
+
+    static void truncateWhileSending(
+            NetworkFixture network, WireClient client, Function<Runnable, LeasedRecords> records) throws Exception {
+        AtomicBoolean isTruncated = new AtomicBoolean();
+        AtomicBoolean isReleased = new AtomicBoolean();
+        client.send(1, new FetchRequestData(), Messages.FETCH);
+        network.nextCall()
+                .promise()
+                .complete(
+                        Messages.fetch(records.apply(() -> isReleased.set(true)).unlessTruncated(isTruncated::get)));
+        await().until(() -> network.responses.usedBytes() > 0);
+
+        isTruncated.set(true);
+
+        assertThatThrownBy(() -> client.receive(1, ApiKeys.FETCH, Messages.FETCH))
+                .isInstanceOf(IOException.class)
+                .isNotInstanceOf(SocketTimeoutException.class);
+        await().until(() -> isReleased.get() && network.connections.open() == 0);
     }
 
     /** Waits until the count has not changed for a while. */

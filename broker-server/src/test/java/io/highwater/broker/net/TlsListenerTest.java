@@ -232,6 +232,14 @@ class TlsListenerTest {
     }
 
     @Test
+    void aResponseWhoseRecordsAreTruncatedIsNotCompleted() throws Exception {
+        PayloadTest.truncateWhileSending(
+                network,
+                connect(alice),
+                release -> LeasedRecords.mapped(Messages.direct(new byte[50_000_000]), release));
+    }
+
+    @Test
     void encryptedPortionsCountAndShrinkWithManyReaders() throws Exception {
         ByteBuffer records = Messages.direct(new byte[50_000_000]);
         network.responses.setMaxBytes(256 << 20);

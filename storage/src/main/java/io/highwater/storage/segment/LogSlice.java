@@ -87,6 +87,11 @@ public final class LogSlice {
         return sizeBytes == 0;
     }
 
+    /** Whether a truncation has removed some of the bytes since the read. They are zeros now, or will be soon. */
+    public boolean isTruncated() {
+        return segment != null && segment.sizeBytes() < (long) position + sizeBytes;
+    }
+
     /** Whether the slice is so large that a file region is cheaper to send. */
     public boolean prefersFileRegion() {
         return segment != null && sizeBytes >= FILE_REGION_MIN_BYTES;

@@ -9,6 +9,7 @@ import io.highwater.storage.log.LogCompaction;
 import io.highwater.storage.segment.LogSlice;
 import io.highwater.storage.segment.SegmentFiles;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -112,6 +113,9 @@ class ChangedDuringReadTest {
         TestLog test = twoSegments();
         LogSlice waiting = test.log().read(from, 1_000, RECORDS, true);
 
+        ByteBuffer read =
+                ByteBuffer.allocate(waiting.sizeBytes()).put(waiting.view()).flip();
+
         test.log().truncateTo(to, NOW);
         for (int offset = to; offset < RECORDS; offset++) {
             test.put("k", "new");
@@ -119,6 +123,7 @@ class ChangedDuringReadTest {
 
         assertThat(StandardCharsets.ISO_8859_1.decode(waiting.view()).toString())
                 .doesNotContain("new");
+        assertThat(waiting.isTruncated()).isEqualTo(!waiting.view().equals(read));
         assertWhole(test, to);
         if (dies) {
             test.recoveryPoint = test.log().recoveryPoint();

@@ -41,6 +41,13 @@ final class LeasedByteBuf extends AbstractReferenceCountedByteBuf {
         return copy;
     }
 
+    /** Each transport asks for this before each write to the socket. */
+    @Override
+    public int readerIndex() {
+        lease.requireWhole();
+        return super.readerIndex();
+    }
+
     @Override
     protected void deallocate() {
         lease.release();

@@ -12,6 +12,12 @@ final class LeasedFileRegion extends DefaultFileRegion {
         this.lease = lease;
     }
 
+    /** Each transport calls this before each write to the socket. */
+    @Override
+    public void open() {
+        lease.requireWhole();
+    }
+
     @Override
     protected void deallocate() {
         lease.release();

@@ -2,9 +2,12 @@ package io.highwater.wire.frame;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.util.ReferenceCounted;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ShareFetchResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -24,6 +27,7 @@ public final class LeasedRecords implements BaseRecords {
     private final int sizeBytes;
     private final Runnable release;
     private final AtomicBoolean released = new AtomicBoolean();
+    private BooleanSupplier isTruncated = () -> false;
 
     private LeasedRecords(
             @Nullable ByteBuffer view, @Nullable FileChannel file, long filePosition, int sizeBytes, Runnable release) {
@@ -52,6 +56,23 @@ public final class LeasedRecords implements BaseRecords {
      */
     public static LeasedRecords file(FileChannel file, long position, int sizeBytes, Runnable release) {
         return new LeasedRecords(null, file, position, sizeBytes, release);
+    }
+
+    /**
+     * Once the condition holds, sending them fails, which ends the connection as in Kafka. A client that checks no
+     * checksums, as librdkafka by default, would take what is left for a record. Call it before they are shared.
+     */
+    public LeasedRecords unlessTruncated(BooleanSupplier condition) {
+        isTruncated = condition;
+        return this;
+    }
+
+    /** @throws UncheckedIOException see {@link #unlessTruncated} */
+    void requireWhole() {
+        if (isTruncated.getAsBoolean()) {
+            throw new UncheckedIOException(
+                    new IOException("the records of a response were truncated while it was sent"));
+        }
     }
 
     /** Returns the lease. */

@@ -130,9 +130,10 @@ final class FetchAnswer {
         if (slice.isEmpty()) {
             return MemoryRecords.EMPTY;
         }
-        return plaintext && slice.prefersFileRegion()
+        LeasedRecords records = plaintext && slice.prefersFileRegion()
                 ? LeasedRecords.file(slice.channel(), slice.position(), slice.sizeBytes(), slice::release)
                 : LeasedRecords.mapped(slice.view(), slice::release);
+        return records.unlessTruncated(slice::isTruncated);
     }
 
     private void addLeader(RequestedPartition of, Errors error, PartitionData data) {

@@ -190,9 +190,10 @@ final class SharePartitionRead {
         }
         int from = batches.startOfBatch(taken.get(0).firstOffset());
         int sizeBytes = batches.endOfBatch(taken.get(taken.size() - 1).lastOffset()) - from;
-        records = plaintext && slice.prefersFileRegion() && sizeBytes >= LogSlice.FILE_REGION_MIN_BYTES
+        LeasedRecords leased = plaintext && slice.prefersFileRegion() && sizeBytes >= LogSlice.FILE_REGION_MIN_BYTES
                 ? LeasedRecords.file(slice.channel(), (long) slice.position() + from, sizeBytes, slice::release)
                 : LeasedRecords.mapped(view.slice(view.position() + from, sizeBytes), slice::release);
+        records = leased.unlessTruncated(slice::isTruncated);
         acquired = taken;
         shared.partition().traffic().fetched(sizeBytes);
     }
