@@ -580,7 +580,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
     /** Other requests do not keep it open: a fetch can wait for long, and the end of a follower must show at once. */
     private void closeUnlessWriting() {
         if (!responses.hasWrite()) {
-            context().writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(sent -> closeSocket());
+            context().writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(sent -> {
+                ChannelFuture unused = closeSocket();
+            });
         }
     }
 

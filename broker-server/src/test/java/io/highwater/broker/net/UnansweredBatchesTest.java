@@ -9,6 +9,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -156,7 +157,8 @@ class UnansweredBatchesTest {
 
     private EmbeddedChannel open(boolean pipelines) {
         return connections.open(
-                new InetSocketAddress("127.0.0.1", 1), NetworkFixture.SOCKETS.withPipelining(pipelines));
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 1),
+                NetworkFixture.SOCKETS.withPipelining(pipelines));
     }
 
     private void send(List<Sent> requests) {

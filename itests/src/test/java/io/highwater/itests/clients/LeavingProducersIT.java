@@ -11,6 +11,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -149,7 +150,8 @@ class LeavingProducersIT {
     }
 
     private static Producer connect(NodeProcess node, SSLSocketFactory tls, Case plan) throws IOException {
-        Socket tcp = new Socket("127.0.0.1", node.port(plan.link == Link.PLAIN ? "PLAINTEXT" : "SSL"));
+        Socket tcp =
+                new Socket(InetAddress.getLoopbackAddress(), node.port(plan.link == Link.PLAIN ? "PLAINTEXT" : "SSL"));
         tcp.setTcpNoDelay(true);
         tcp.setSoTimeout(60_000);
         Socket stream = plan.link == Link.PLAIN ? tcp : tls.createSocket(tcp, "localhost", tcp.getPort(), false);

@@ -170,8 +170,11 @@ final class LogOperations {
             }
             List<RecordBatch> all = new ArrayList<>();
             long offset = snapshot.localStartOffset();
-            ByteBuffer read;
-            while ((read = snapshot.read(offset, snapshot.endOffset(), ByteBuffer.allocate(4 << 10))).hasRemaining()) {
+            while (true) {
+                ByteBuffer read = snapshot.read(offset, snapshot.endOffset(), ByteBuffer.allocate(4 << 10));
+                if (!read.hasRemaining()) {
+                    break;
+                }
                 MemoryRecords.readableRecords(read).batches().forEach(all::add);
                 offset = all.get(all.size() - 1).nextOffset();
             }

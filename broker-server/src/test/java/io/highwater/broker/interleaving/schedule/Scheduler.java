@@ -30,6 +30,8 @@ public final class Scheduler {
     private static @Nullable Scheduler active;
 
     /**
+     * What a run has shown about its stops.
+     *
      * @param lastTurn the places that the thread with the last turn has visited in it
      * @param equivalent so many stops that follow the last one would give the same run, because the accesses up to them
      *     conflict with nothing that the other thread did meanwhile
@@ -77,7 +79,7 @@ public final class Scheduler {
         this.onFailure = onFailure;
     }
 
-    /** @param onFailure gets what an operation throws, a deadlock and a spin */
+    /** Runs both operations. {@code onFailure} gets what one of them throws, a deadlock and a spin. */
     public static Result run(Runnable first, Runnable second, List<Stop> stops, Consumer<Throwable> onFailure) {
         Scheduler run = new Scheduler(stops, onFailure);
         active = run;
