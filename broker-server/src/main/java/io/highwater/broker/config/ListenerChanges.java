@@ -72,6 +72,7 @@ public final class ListenerChanges {
         names.addAll(now.keySet());
         names.removeIf(name -> Objects.equals(old.get(name), now.get(name))
                 || !isSecurity(name, protocol)
+                || (name.startsWith("sasl.kerberos.") && !mayUseKerberos(listener, before))
                 || SslConfigs.RECONFIGURABLE_CONFIGS.contains(name)
                 || (name.equals("sasl.mechanism.inter.broker.protocol")
                         && !listener.equals(before.interBrokerListenerName()))
@@ -99,6 +100,13 @@ public final class ListenerChanges {
             }
         });
         return given;
+    }
+
+    private static boolean mayUseKerberos(String listener, BrokerConfig config) {
+        return String.valueOf(value("sasl.enabled.mechanisms", given(listener, config)))
+                        .contains("GSSAPI")
+                || (config.isControllerListener(listener)
+                        && "GSSAPI".equals(config.getString("sasl.mechanism.controller.protocol")));
     }
 
     /** The name may begin with a SASL mechanism. */
