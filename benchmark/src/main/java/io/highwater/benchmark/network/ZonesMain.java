@@ -12,6 +12,7 @@ import io.highwater.benchmark.nodes.RoutedCluster;
 import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -53,6 +54,12 @@ public final class ZonesMain {
                 String topic = "zones-" + ROWS.indexOf(row);
                 figures.add(measure(cluster, open(clients, topic, row), row, length));
                 delete(clients, topic);
+            }
+            // The CPU time of a node that ends with the namespace would count as that of other programs.
+            for (ProcessHandle child : ProcessHandle.current().children().toList()) {
+                if (child.destroyForcibly()) {
+                    child.onExit().get(1, TimeUnit.MINUTES);
+                }
             }
             System.out.println(figures);
         });
