@@ -586,6 +586,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
         }
     }
 
+    /** Whether no further request begins until a response has been sent. */
+    boolean mustRespondFirst() {
+        return responses.size() > 0 && !responses.hasWrite();
+    }
+
     /**
      * Whether {@code connections.max.idle.ms} applies: if the client waits for nothing, or if a request waits behind
      * another one or for its quota. Then the socket is not read, so nothing else would notice that the client is gone.

@@ -321,7 +321,7 @@ public final class Listener {
         pipeline.addBefore(vertxHandler, "frames", connection.decoder());
         if (vertx.isNativeTransportEnabled()) {
             pipeline.addBefore(vertxHandler, "threshold", new ReceiveThreshold(connection.decoder(), tls != null));
-            pipeline.addFirst("paused reads", new PausedReads());
+            pipeline.addFirst("paused reads", new PausedReads(connection::mustRespondFirst));
         }
         pipeline.addBefore(vertxHandler, "connection", connection);
         if (!security.isOpen()) {

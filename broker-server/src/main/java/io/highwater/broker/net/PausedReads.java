@@ -4,6 +4,7 @@ import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.epoll.EpollHangUps;
 import java.io.IOException;
+import java.util.function.BooleanSupplier;
 
 /**
  * Keeps epoll from reading a socket that was reset while its connection does not read. Netty would read it to its end
@@ -20,12 +21,21 @@ final class PausedReads extends ChannelDuplexHandler {
         }
     }
 
+    private final BooleanSupplier servesNoMore;
+
+    /** @param servesNoMore whether a reset may end the connection at once, because no request would be lost by that */
+    PausedReads(BooleanSupplier servesNoMore) {
+        this.servesNoMore = servesNoMore;
+    }
+
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) throws IOException {
-        if (cause instanceof RefusedReadException) {
-            EpollHangUps.repeatEvents(ctx.channel(), false); // or the event loop would spin
-        } else {
+        if (!(cause instanceof RefusedReadException)) {
             ctx.fireExceptionCaught(cause);
+        } else if (servesNoMore.getAsBoolean() && EpollHangUps.takeError(ctx.channel())) {
+            ctx.fireExceptionCaught(new IOException("the connection was reset"));
+        } else {
+            EpollHangUps.repeatEvents(ctx.channel(), false); // or the event loop would spin
         }
     }
 

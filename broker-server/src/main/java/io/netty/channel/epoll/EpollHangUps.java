@@ -18,6 +18,11 @@ public final class EpollHangUps {
         }
     }
 
+    /** Whether the socket has an error, such as a reset. Linux reports it only once. */
+    public static boolean takeError(Channel channel) throws IOException {
+        return ((EpollSocketChannel) channel).socket.getSoError() != 0;
+    }
+
     /** Sends the end of the stream without the channel's event loop. Any thread. */
     public static void endOutput(Channel channel) throws IOException {
         ((EpollSocketChannel) channel).socket.shutdown(false, true);

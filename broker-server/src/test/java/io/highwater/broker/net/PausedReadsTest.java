@@ -30,7 +30,7 @@ class PausedReadsTest {
                     .channel(EpollSocketChannel.class)
                     .option(ChannelOption.AUTO_READ, false)
                     .option(ChannelOption.RECVBUF_ALLOCATOR, refusing)
-                    .handler(new PausedReads())
+                    .handler(new PausedReads(() -> false))
                     .connect(peer.getLocalSocketAddress())
                     .sync()
                     .channel();

@@ -8,6 +8,7 @@ import io.highwater.broker.net.NetworkFixture.Call;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Arrays;
+import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.AfterEach;
@@ -58,6 +59,26 @@ class SocketTransportTest {
             assertThat(call.request().client().closed().isComplete()).isFalse();
             call.promise().complete(null);
         }
+    }
+
+    @Test
+    void withEpollAResetEndsAConnectionWhoseRequestsWaitForAResponse() throws Exception {
+        WireClient client = network.connect();
+        ByteArrayOutputStream both = new ByteArrayOutputStream();
+        both.writeBytes(WireClient.frame(1, Messages.metadataRequest(), Messages.METADATA));
+        both.writeBytes(WireClient.frame(2, Messages.metadataRequest(), Messages.METADATA));
+        client.sendRaw(both.toByteArray());
+        Call first = network.nextCall();
+        network.awaitLoops();
+
+        client.reset();
+
+        if (network.vertx.isNativeTransportEnabled()) {
+            await().until(() -> first.request().client().closed().failed());
+        }
+        first.promise().complete(new MetadataResponseData());
+        await().until(() -> first.request().client().closed().isComplete());
+        assertThat(network.calls).isEmpty();
     }
 
     @Test
