@@ -43,6 +43,9 @@ public final class ControllerChannel implements AutoCloseable {
 
         /** That one has refused, or does not respond. */
         default void onMiss() {}
+
+        /** A request has a response of any kind, or has failed. */
+        default void onCalled(Node controller, boolean hasAnswered) {}
     }
 
     public ControllerChannel(NodeClient client, Target target, ControlExecutor executor) {
@@ -154,6 +157,7 @@ public final class ControllerChannel implements AutoCloseable {
             int thisAsk = ++asks;
             client.send(controller.get(), MessageRequest.of(request))
                     .whenComplete((response, failure) -> executor.run(() -> {
+                        target.onCalled(controller.get(), response != null);
                         if (asks == thisAsk || (response != null && isOfActive(response))) {
                             onResponse(response, failure);
                         }

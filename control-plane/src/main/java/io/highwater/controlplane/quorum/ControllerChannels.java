@@ -1,7 +1,9 @@
 package io.highwater.controlplane.quorum;
 
 import io.highwater.controlplane.quorum.NodeLink.Requests;
+import java.util.Optional;
 import java.util.function.Supplier;
+import org.apache.kafka.common.Node;
 
 /**
  * The connections to the active controller, one for each purpose, so that no request waits for one of another kind.
@@ -20,13 +22,20 @@ public record ControllerChannels(
     /** Creates them. They connect when they are used. */
     public static ControllerChannels of(
             NodeClients clients, QuorumNode quorum, StaticConfig config, ControlExecutor executor) {
-        ControllerChannel.Target known = quorum::leaderNode;
+        ControllerChannel.Target known = new ControllerChannel.Target() {
+            @Override
+            public Optional<Node> get() {
+                return quorum.leaderNode();
+            }
+
+            @Override
+            public void onCalled(Node controller, boolean hasAnswered) {
+                quorum.onCalled(controller, hasAnswered);
+            }
+        };
         // A broker whose disk hangs gives up its work with heartbeats and directory assignments.
         Supplier<ControllerSearch> searched = () -> new ControllerSearch(
-                quorum.nodeId(),
-                quorum::leaderNode,
-                quorum::isStuck,
-                clients.inquiry().others());
+                quorum.nodeId(), known, quorum::isStuck, clients.inquiry().others());
         return new ControllerChannels(
                 // A heartbeat that is not answered is sent again while the session lasts.
                 new ControllerChannel(

@@ -3,7 +3,6 @@ package io.highwater.controlplane.quorum;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import org.apache.kafka.common.Node;
 
 /**
@@ -12,7 +11,7 @@ import org.apache.kafka.common.Node;
  */
 final class ControllerSearch implements ControllerChannel.Target {
     private final int nodeId;
-    private final Supplier<Optional<Node>> known;
+    private final ControllerChannel.Target known;
     private final BooleanSupplier isStuck;
     private final List<Node> others;
     private int misses;
@@ -21,7 +20,7 @@ final class ControllerSearch implements ControllerChannel.Target {
      * @param known the active controller according to this node's quorum state
      * @param others those of the settings
      */
-    ControllerSearch(int nodeId, Supplier<Optional<Node>> known, BooleanSupplier isStuck, List<Node> others) {
+    ControllerSearch(int nodeId, ControllerChannel.Target known, BooleanSupplier isStuck, List<Node> others) {
         this.nodeId = nodeId;
         this.known = known;
         this.isStuck = isStuck;
@@ -42,5 +41,10 @@ final class ControllerSearch implements ControllerChannel.Target {
     @Override
     public void onMiss() {
         misses++;
+    }
+
+    @Override
+    public void onCalled(Node controller, boolean hasAnswered) {
+        known.onCalled(controller, hasAnswered);
     }
 }

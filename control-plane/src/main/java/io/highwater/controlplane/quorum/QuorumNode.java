@@ -93,6 +93,7 @@ public final class QuorumNode {
     private final Thread thread;
     private final QuorumRequestChecks checks;
     private final RivalCandidates rivals;
+    private final Optional<OwnController> own;
     private final CountDownLatch stopped = new CountDownLatch(1);
     private volatile boolean started;
     private volatile long polledAtNanos = System.nanoTime();
@@ -182,6 +183,15 @@ public final class QuorumNode {
                 task -> executor.after(EarlyElection.TURN_MS, task));
         this.thread = KafkaThread.daemon("highwater-" + settings.nodeId() + "-quorum-io", this::poll);
         initialize(directory, config, metrics);
+        this.own = settings.quorumEndpoint()
+                .map(advertised -> new OwnController(
+                        new Node(settings.nodeId(), advertised.host(), advertised.port()),
+                        client.kraftVersion().isReconfigSupported() ? Map.of() : config.staticVoters()));
+    }
+
+    /** See {@link OwnController#onCalled}. */
+    void onCalled(Node controller, boolean hasAnswered) {
+        own.ifPresent(address -> address.onCalled(controller, hasAnswered));
     }
 
     /** Whether {@code controller.quorum.voters} is ignored, because the voters are in the metadata log. */
@@ -358,7 +368,7 @@ public final class QuorumNode {
         int id = leader.getAsInt();
         // The voter set may have the address of an earlier start, because a single voter does not update its own entry.
         return settings.isController() && id == settings.nodeId()
-                ? settings.quorumEndpoint().map(own -> new Node(id, own.host(), own.port()))
+                ? own.map(OwnController::address)
                 // A quorum of static voters writes no addresses into the log: brokers learn them from responses.
                 : client.voterNode(id, listenerName).or(() -> channel.namedLeader(id));
     }
