@@ -1,6 +1,7 @@
 package io.highwater.controlplane;
 
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.List;
 
 /**
@@ -8,7 +9,7 @@ import java.util.List;
  *
  * @param clusterId the cluster
  * @param nodeId the node
- * @param directories those that can be read
+ * @param directories those that can be used
  * @param failedDirectories those that cannot; never the one of the metadata log
  * @param newlyFormatted whether they have just been formatted
  */
@@ -21,5 +22,10 @@ public record NodeIdentity(
     public NodeIdentity {
         directories = List.copyOf(directories);
         failedDirectories = List.copyOf(failedDirectories);
+    }
+
+    /** This identity, for a node that has left these directories out. */
+    public NodeIdentity without(Collection<Path> failed) {
+        return new NodeIdentity(clusterId, nodeId, directories, List.copyOf(failed), newlyFormatted);
     }
 }

@@ -100,6 +100,23 @@ public record NodeSettings(
         return quorumEndpoint().filter(own -> !Hosts.isLocalhost(own.host())).isPresent();
     }
 
+    /** These settings with fewer log directories. */
+    public NodeSettings withLogDirectories(List<Path> usable) {
+        return new NodeSettings(
+                nodeId,
+                roles,
+                usable,
+                metadataLogDirectory,
+                brokerEndpoints,
+                controllerEndpoints,
+                controllerListenerNames,
+                controllerProtocol,
+                rack,
+                properties,
+                brokerDefinition,
+                groupSettingCheck);
+    }
+
     /** Every directory with a {@code meta.properties}: the log directories and the one of the metadata log. */
     public Set<Path> allDirectories() {
         Set<Path> all = new LinkedHashSet<>(logDirectories);

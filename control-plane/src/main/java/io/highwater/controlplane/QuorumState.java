@@ -13,7 +13,12 @@ public record QuorumState(int activeController, List<Voter> voters) {
     public static final int NONE = -1;
 
     /** A controller that votes, and whether it has answered this node just now. */
-    public record Voter(int id, boolean answers) {}
+    public record Voter(int id, boolean answers, boolean refusesLogin) {
+        /** One that has refused no login. */
+        public Voter(int id, boolean answers) {
+            this(id, answers, false);
+        }
+    }
 
     /** Whether leaders can be elected, and the metadata of this node are current. */
     public boolean hasActiveController() {
@@ -28,5 +33,10 @@ public record QuorumState(int activeController, List<Voter> voters) {
     /** The ids of the voters that have not answered. */
     public List<Integer> silentVoters() {
         return voters.stream().filter(voter -> !voter.answers).map(Voter::id).toList();
+    }
+
+    /** Those of the {@link #silentVoters} that run, and have refused the login of this node. */
+    public List<Integer> refusingVoters() {
+        return voters.stream().filter(Voter::refusesLogin).map(Voter::id).toList();
     }
 }

@@ -227,7 +227,8 @@ public final class Broker {
      * @param voters null if the user has named none
      */
     public static void format(BrokerConfig config, @Nullable InitialVoters voters) {
-        NodeSettings settings = Node.settings(config);
+        NodeSettings settings =
+                OfflineDirectories.of(Node.settings(config), true).usable();
         try {
             if (!NodeFormat.isFormatted(settings)) {
                 DirectoryRights.require(settings.allDirectories());
@@ -285,16 +286,20 @@ public final class Broker {
         long startNanos = System.nanoTime();
         try (ReservedPorts held = isDryRun ? ReservedPorts.of(List.of()) : ReservedPorts.of(config)) {
             ports.putAll(held.byListener());
-            NodeSettings settings = Node.settings(config, ports);
+            OfflineDirectories offline = OfflineDirectories.of(Node.settings(config, ports), false);
+            NodeSettings settings = offline.usable();
             DiskRoom.check(settings.allDirectories(), DiskRoom.LEAST_BYTES);
             StartChecks.requireDirectories(config, settings).forEach(LOG::info);
-            List<LogDirectory> directories = openDirectories();
-            Codecs.loadIfInDoubt(config.logDirs());
+            List<LogDirectory> directories = openDirectories(settings.logDirectories());
+            Codecs.loadIfInDoubt(settings.logDirectories());
             NodeIdentity identity = NodeFormat.readOrFormat(settings, config.getString(CLUSTER_ID));
             for (LogDirectory directory : directories) {
                 directory.refreshIdentity();
             }
-            NodeParts node = buildNode(settings, identity);
+            offline.remember();
+            offline.sentences().forEach(LOG::error);
+            NodeParts node =
+                    buildNode(settings, identity.without(offline.causes().keySet()));
             StatusAssembly status = new StatusAssembly(node, steps, readiness);
             status.showNotLoaded(() -> Stream.concat(Codecs.failures().stream(), failedReporters.get().stream())
                     .toList());
@@ -319,7 +324,9 @@ public final class Broker {
             readiness.setReady();
             if (Codecs.areInstalled()) {
                 node.vertx()
-                        .setTimer(CODECS_AFTER_MS, id -> StartSteps.runAside(() -> Codecs.loadAll(config.logDirs())));
+                        .setTimer(
+                                CODECS_AFTER_MS,
+                                id -> StartSteps.runAside(() -> Codecs.loadAll(settings.logDirectories())));
             }
             String otlpUrl = config.getString("highwater.metrics.otlp.url");
             if (otlpUrl != null) {
@@ -460,9 +467,8 @@ public final class Broker {
         }
     }
 
-    private List<LogDirectory> openDirectories() throws DirectoryRefusedException {
-        List<LogDirectory> directories =
-                LogDirectory.openAll(config.logDirs(), config.nodeId(), config.getString(CLUSTER_ID));
+    private List<LogDirectory> openDirectories(List<Path> paths) throws DirectoryRefusedException {
+        List<LogDirectory> directories = LogDirectory.openAll(paths, config.nodeId(), config.getString(CLUSTER_ID));
         for (LogDirectory directory : directories) {
             steps.done("use of " + directory, directory::close);
         }

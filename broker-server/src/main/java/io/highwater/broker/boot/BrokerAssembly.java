@@ -113,6 +113,7 @@ final class BrokerAssembly {
      * @throws IOException if a directory cannot be used
      */
     long follow(List<LogDirectory> directories) throws IOException {
+        partitions.startWithout(node.identity().failedDirectories());
         long previousEpoch = partitions.use(directories);
         limits.start(partitions.loaded());
         // A new replica is throttled from its first fetch, so the moves come before the partitions.

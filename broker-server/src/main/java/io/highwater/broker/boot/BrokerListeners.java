@@ -41,9 +41,9 @@ final class BrokerListeners {
     private boolean closed;
 
     /** Whether HTTP may have other users than those of the open listeners. */
-    private boolean mustReport;
+    private boolean mustReport = true;
 
-    /** @param onChanged gets all listeners of the node, each with its settings, if they are not those of the file */
+    /** @param onChanged gets all listeners of the node, each with its settings, at the start and after a change */
     BrokerListeners(
             NodeParts node,
             RequestRouter router,
@@ -71,10 +71,6 @@ final class BrokerListeners {
                 waits.opening(listener.toString(), listener.start(node.certificates()));
             }
         }
-        mustReport |= node.config().brokerListeners().stream()
-                .anyMatch(each -> !open.containsKey(each.name())
-                        || ListenerChanges.needsReopening(
-                                each, node.config(), node.live().current()));
         follow();
     }
     /**
@@ -94,7 +90,6 @@ final class BrokerListeners {
                         .noneMatch(each -> each.name().equals(endpoint.name()))) {
                     return null;
                 }
-                mustReport = true;
                 report();
                 LOG.error(
                         "the start waits for the stored settings of listener {}: {}. Restore what they need, or change them with kafka-configs --bootstrap-controller",

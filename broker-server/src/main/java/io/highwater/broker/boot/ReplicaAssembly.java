@@ -257,6 +257,7 @@ final class ReplicaAssembly {
         status.conditions().add(() -> DiskWatch.conditions(partitions.disks()));
         status.conditions().add(partitions::conditions);
         status.conditions().add(health::conditions);
+        status.conditions().add(peers.refusedLogins()::conditions);
         steps.done("the watch of its health", watch::close);
         node.metrics().disk().watchDisks(partitions::disks);
         return watch;

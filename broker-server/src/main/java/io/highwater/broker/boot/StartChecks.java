@@ -40,7 +40,8 @@ public final class StartChecks {
      * What the checks have found, in sentences.
      *
      * @param problems each would stop a start
-     * @param notLoaded what the node would start without: codecs, metrics reporters, and letter case in file names
+     * @param notLoaded what the node would start without: log directories, codecs, metrics reporters, and letter case
+     *     in file names
      * @param unchecked what could not be checked, and why; null if nothing
      */
     public record Report(
@@ -66,7 +67,9 @@ public final class StartChecks {
         } catch (StartRefusedException e) {
             findings.add(Reason.of(e));
         }
-        findings.addAll(ofDirectories(config, Node.settings(config), formats, voters, notLoaded));
+        OfflineDirectories offline = OfflineDirectories.of(Node.settings(config), formats);
+        notLoaded.addAll(offline.sentences());
+        findings.addAll(ofDirectories(config, offline.usable(), formats, voters, notLoaded));
         if (findings.isEmpty()) { // otherwise a node may be writing it
             NodeFormat.findMetadataDamage(Node.settings(config)).ifPresent(findings::add);
         }
@@ -115,8 +118,8 @@ public final class StartChecks {
             } else {
                 NodeFormat.check(settings, config.getString(CLUSTER_ID));
             }
-            LogDirectory.checkAll(config.logDirs(), config.nodeId(), config.getString(CLUSTER_ID));
-            for (Path directory : config.logDirs()) {
+            LogDirectory.checkAll(settings.logDirectories(), config.nodeId(), config.getString(CLUSTER_ID));
+            for (Path directory : settings.logDirectories()) {
                 if (config.isBroker() && Files.isDirectory(directory)) {
                     var unused = LogDirectory.partitionDirectories(directory);
                 }

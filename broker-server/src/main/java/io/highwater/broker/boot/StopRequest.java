@@ -73,8 +73,7 @@ public final class StopRequest {
     }
 
     /** Why the broker cannot continue; null if it can. */
-    @Nullable
-    String fault() {
+    public @Nullable String fault() {
         return fault;
     }
 

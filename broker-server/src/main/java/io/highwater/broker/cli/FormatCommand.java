@@ -3,6 +3,7 @@ package io.highwater.broker.cli;
 import io.highwater.broker.boot.Broker;
 import io.highwater.broker.boot.DirectoryRights;
 import io.highwater.broker.boot.Node;
+import io.highwater.broker.boot.OfflineDirectories;
 import io.highwater.broker.boot.Reason;
 import io.highwater.broker.boot.StartRefusedException;
 import io.highwater.broker.config.BrokerConfig;
@@ -30,6 +31,11 @@ final class FormatCommand implements Command {
         String given = arguments.value(Option.CLUSTER_ID);
         String clusterId = given == null ? config.getString("highwater.cluster.id") : given;
         NodeSettings settings = Node.settings(config);
+        if (arguments.has(Option.IGNORE_FORMATTED)) { // as scripts do before each start
+            OfflineDirectories offline = OfflineDirectories.of(settings, true);
+            offline.sentences().forEach(sentence -> out.println("warning: " + sentence));
+            settings = offline.usable();
+        }
         RootWarning.of(arguments.file(), settings.allDirectories()).ifPresent(out::println);
         try {
             if (arguments.has(Option.IGNORE_FORMATTED) && NodeFormat.isFormatted(settings)) {

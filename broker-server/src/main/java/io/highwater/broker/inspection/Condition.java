@@ -71,7 +71,17 @@ public record Condition(String cause, String subject, String severity, String te
                 "DIRECTORY_OFFLINE",
                 "log directory " + directory,
                 "log directory " + Phrases.quoted(directory) + " has failed",
-                "The broker's log has the cause.");
+                "The broker's log has the cause. Its replicas stay offline until the broker restarts with the disk repaired,"
+                        + " replaced, or taken out of log.dirs.");
+    }
+
+    /** Another broker runs, and does not take the user or the password of this one. */
+    public static Condition loginRefusedBy(int brokerId) {
+        return trouble(
+                "NODE_LOGIN_REFUSED",
+                "the login at broker " + brokerId,
+                "it cannot log in to broker " + brokerId,
+                "Correct the user and password in sasl.jaas.config of its inter-broker listener, and restart it.");
     }
 
     private static String diskOf(String directory) {

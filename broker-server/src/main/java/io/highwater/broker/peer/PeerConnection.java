@@ -39,6 +39,7 @@ public final class PeerConnection extends ChannelInboundHandlerAdapter {
     private final EventLoop loop;
     private final Channel channel;
     private final RefusingBroker refusing;
+    private final @Nullable PeerLogin login;
     private final ArrayDeque<Pending> pending = new ArrayDeque<>();
     private int lastCorrelationId;
     private @Nullable IOException failure;
@@ -81,6 +82,7 @@ public final class PeerConnection extends ChannelInboundHandlerAdapter {
     PeerConnection(NetSocket socket, PeerHandlers security, Limits limits, RefusingBroker refusing) {
         ChannelHandlerContext vertxHandler = ((NetSocketInternal) socket).channelHandlerContext();
         this.refusing = refusing;
+        this.login = security.login();
         this.clientId = limits.clientId();
         this.timeoutMs = limits.timeoutMs();
         this.channel = vertxHandler.channel();
@@ -240,7 +242,12 @@ public final class PeerConnection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
-        fail(new IOException("the connection was closed"));
+        Runnable end = () -> fail(new IOException("the connection was closed"));
+        if (login == null) {
+            end.run();
+        } else {
+            login.whenJudged(end);
+        }
         ctx.fireChannelInactive();
     }
 

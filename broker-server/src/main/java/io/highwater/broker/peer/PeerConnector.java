@@ -46,6 +46,7 @@ public final class PeerConnector implements AutoCloseable {
     private final Executor handshakes;
     private final HostResolver hosts;
     private final Clock clock;
+    private final RefusedLogins refusedLogins;
     private final RefusalLines refusalLines = new RefusalLines(System::nanoTime);
 
     /**
@@ -71,6 +72,7 @@ public final class PeerConnector implements AutoCloseable {
         this.image = image;
         this.hosts = hosts;
         this.clock = clock;
+        this.refusedLogins = new RefusedLogins(clock::monotonicMs);
         this.addresses = addresses;
         BrokerConfig atStart = config.current();
         this.listener = atStart.interBrokerListenerName();
@@ -100,6 +102,10 @@ public final class PeerConnector implements AutoCloseable {
 
     private static String mechanism(BrokerConfig config) {
         return Objects.requireNonNull(config.getString("sasl.mechanism.inter.broker.protocol"));
+    }
+
+    public RefusedLogins refusedLogins() {
+        return refusedLogins;
     }
 
     /** The address of a broker; empty if it is unknown. */
@@ -156,7 +162,7 @@ public final class PeerConnector implements AutoCloseable {
                         encryption = tls.handler(broker.host(), broker.port(), handshakes);
                     }
                     PeerErrors errors = new PeerErrors(config.current(), listener, broker.host(), refusing);
-                    PeerLogin login = sasl == null ? null : new PeerLogin(sasl, context, broker, errors);
+                    PeerLogin login = sasl == null ? null : new PeerLogin(sasl, context, broker, errors, refusedLogins);
                     return new PeerHandlers(encryption, login, errors);
                 },
                 false);

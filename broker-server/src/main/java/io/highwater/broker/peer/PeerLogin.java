@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.errors.AuthenticationException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +33,7 @@ final class PeerLogin extends ChannelDuplexHandler {
     private final Context context;
     private final Node broker;
     private final PeerErrors errors;
+    private final RefusedLogins refused;
     private @Nullable SaslExchange exchange;
     private @Nullable PendingWriteQueue requests;
     private int unanswered;
@@ -40,13 +42,16 @@ final class PeerLogin extends ChannelDuplexHandler {
     /** Whether a worker is busy with a step. */
     private boolean isBusy;
 
+    private Runnable afterStep = () -> {};
+
     private @Nullable Long againNanos;
 
     /** What a worker has found out in one step. */
     private record Step(
             ByteBuffer toSend, boolean complete, @Nullable Long againNanos) {}
 
-    PeerLogin(SaslLogins logins, Context context, Node broker, PeerErrors errors) {
+    PeerLogin(SaslLogins logins, Context context, Node broker, PeerErrors errors, RefusedLogins refused) {
+        this.refused = refused;
         this.logins = logins;
         this.context = context;
         this.broker = broker;
@@ -84,17 +89,30 @@ final class PeerLogin extends ChannelDuplexHandler {
         isBusy = true;
         context.executeBlocking(task, false).onComplete(done -> {
             isBusy = false;
+            if (done.succeeded() ? done.result().complete : done.cause() instanceof AuthenticationException) {
+                refused.onLogin(broker.id(), done.succeeded());
+            }
             if (!ctx.channel().isActive()) {
                 if (done.failed()) {
                     errors.report(done.cause()); // the close has overtaken the refusal
                 }
                 closeExchange();
+                afterStep.run();
             } else if (done.succeeded()) {
                 onStep(ctx, done.result());
             } else {
                 ctx.fireExceptionCaught(done.cause());
             }
         });
+    }
+
+    /** The connection has closed. Runs the action when it is known whether a refusal came before that. */
+    void whenJudged(Runnable action) {
+        if (isBusy) {
+            afterStep = action;
+        } else {
+            action.run();
+        }
     }
 
     private void onStep(ChannelHandlerContext ctx, Step step) {

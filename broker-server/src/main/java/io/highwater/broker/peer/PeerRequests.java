@@ -111,6 +111,11 @@ public final class PeerRequests implements AutoCloseable {
         return answer.future().map(request.reader());
     }
 
+    /** See {@link RefusedLogins#brokers}. */
+    public List<Integer> refusingBrokers() {
+        return peers.refusedLogins().brokers();
+    }
+
     @Override
     public void close() {
         closed = true;

@@ -13,6 +13,8 @@ final class DataDirectories {
     private final Consumer<Throwable> onAllOffline;
     private final List<DataDirectory> all = new CopyOnWriteArrayList<>();
 
+    private volatile List<Path> leftOut = List.of();
+
     /** @param onAllOffline called when the last log directory has failed */
     DataDirectories(Consumer<Throwable> onAllOffline) {
         this.onAllOffline = onAllOffline;
@@ -25,6 +27,15 @@ final class DataDirectories {
 
     List<DataDirectory> all() {
         return all;
+    }
+
+    void leaveOut(List<Path> unusable) {
+        leftOut = List.copyOf(unusable);
+    }
+
+    /** Those that are offline since the start. Their ids and their replicas are unknown. */
+    List<Path> leftOut() {
+        return leftOut;
     }
 
     /** The directory at that path, or null. */

@@ -23,4 +23,9 @@ public record DirectoryView(
         boolean cordoned,
         List<Partition> partitions,
         List<ArrivingReplica> arriving,
-        List<String> fullOf) {}
+        List<String> fullOf) {
+    /** One that the start could not use, so that its id is unknown. */
+    static DirectoryView leftOut(Path path) {
+        return new DirectoryView(path, Uuid.ZERO_UUID, false, false, List.of(), List.of(), List.of());
+    }
+}

@@ -8,9 +8,12 @@ import io.highwater.controlplane.PartitionChange;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.controlplane.TopicView;
 import io.highwater.replication.recovery.OpeningRules;
+import io.highwater.replication.recovery.ReplicaMetadata;
 import io.vertx.core.Future;
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
@@ -38,6 +41,9 @@ final class ImageApplier {
     private final Recoveries recoveries;
     private final ReplicaWork work;
     private final PartitionServices services;
+
+    /** Replicas that are not created again, because they may be in a directory that the start has left out. */
+    private final Set<TopicIdPartition> leftOut = new HashSet<>();
 
     ImageApplier(ReplicaServices shared, ReplicaStore store, ReplicaRoles roles, ReplicaReopening reopening) {
         this.image = shared.image();
@@ -145,10 +151,13 @@ final class ImageApplier {
                 store.remove(partition, Errors.NOT_LEADER_OR_FOLLOWER);
             }
             store.removeClosed(replica);
+            leftOut.remove(replica);
             map.remove(name, view.topicId());
             recoveries.forget(replica);
         } else if (partition != null && !partition.isGone()) {
             roles.give(partition, view);
+        } else if (partition == null && isLeftOut(view, replica)) {
+            map.putOffline(name, view.topicId(), "its log directory is offline");
         } else if (!recoveries.advance(view)) {
             if (partition == null) {
                 open(view, replica);
@@ -156,6 +165,22 @@ final class ImageApplier {
                 reopening.handOverIfFailed(partition);
             }
         }
+    }
+
+    private boolean isLeftOut(PartitionView view, TopicIdPartition replica) {
+        if (store.isStarting()
+                && !directories.leftOut().isEmpty()
+                && directories.ofClosedLog(replica) == null
+                && !exchange.hasOldLog(view.topicPartition())
+                && OpeningRules.mayBeInUnusableDirectory(descriptions.of(view))) {
+            leftOut.add(replica);
+            ReplicaMetadata.Directory known = placement.directoryOf(view);
+            if (known == ReplicaMetadata.Directory.PRESENT || known == ReplicaMetadata.Directory.UNASSIGNED) {
+                // Otherwise the controller would elect it.
+                services.controller().assignDirectory(view.topicId(), view.index(), PartitionView.LOST_DIRECTORY);
+            }
+        }
+        return leftOut.contains(replica);
     }
 
     private void open(PartitionView view, TopicIdPartition replica) {

@@ -35,6 +35,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
@@ -160,6 +161,11 @@ public final class Partitions implements ImageListener, AutoCloseable {
             applier.execute(() -> map.all().forEach(store::refresh));
         });
         return allClean ? epoch : -1;
+    }
+
+    /** Names the log directories that the start could not use. To be called before {@link #use}. */
+    public void startWithout(List<Path> unusable) {
+        directories.leaveOut(unusable);
     }
 
     private void onLogFailed(Partition partition) {
@@ -324,7 +330,9 @@ public final class Partitions implements ImageListener, AutoCloseable {
                 .contains(destination.toAbsolutePath().normalize())) {
             return Errors.INVALID_REPLICA_ASSIGNMENT;
         }
-        return moves.start(partition, destination);
+        return directories.leftOut().contains(destination.toAbsolutePath().normalize())
+                ? Errors.KAFKA_STORAGE_ERROR
+                : moves.start(partition, destination);
     }
 
     /** The leaders that stop for a moment at the end of a {@link #move}. */
@@ -334,8 +342,9 @@ public final class Partitions implements ImageListener, AutoCloseable {
 
     /** One for each log directory that has failed or is full. Does not wait. */
     public List<Condition> conditions() {
-        return directories.all().stream()
-                .flatMap(each -> each.condition().stream())
+        return Stream.concat(
+                        directories.all().stream().flatMap(each -> each.condition().stream()),
+                        directories.leftOut().stream().map(path -> Condition.directoryOffline(path.toString())))
                 .toList();
     }
 
@@ -345,11 +354,12 @@ public final class Partitions implements ImageListener, AutoCloseable {
         Map<DataDirectory, List<ArrivingReplica>> arriving =
                 directories.all().stream().collect(Collectors.toMap(directory -> directory, moves::arrivingIn));
         Map<Path, List<Partition>> replicas = map.byDirectory();
-        return directories.all().stream()
+        Stream<DirectoryView> open = directories.all().stream()
                 .map(directory -> view(
                         directory,
                         replicas.getOrDefault(directory.files().path(), List.of()),
-                        arriving.getOrDefault(directory, List.of())))
+                        arriving.getOrDefault(directory, List.of())));
+        return Stream.concat(open, directories.leftOut().stream().map(DirectoryView::leftOut))
                 .toList();
     }
 

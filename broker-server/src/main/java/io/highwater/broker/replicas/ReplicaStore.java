@@ -76,6 +76,10 @@ final class ReplicaStore {
         isStarting = false;
     }
 
+    boolean isStarting() {
+        return isStarting;
+    }
+
     /** Replicas that are offline for a reason that may pass. */
     UnplacedReplicas unplaced() {
         return unplaced;

@@ -22,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLSession;
 import javax.security.auth.callback.Callback;
@@ -101,15 +102,24 @@ public final class HttpLogins implements AutoCloseable {
         this.tokens = tokens;
         Map<ListenerEndpoint, BrokerConfig> all = new LinkedHashMap<>();
         config.listeners().forEach(each -> all.put(each, config));
-        use(all);
+        // Dynamic settings, which are not read yet, may have removed PLAIN users from the listeners for clients.
+        use(
+                all,
+                each -> config.isControllerListener(each.name())
+                        || each.name().equals(config.interBrokerListenerName()));
     }
 
     /** From now on the users are those of these listeners, each with its settings. After a failure, some are missing. */
-    public synchronized void use(Map<ListenerEndpoint, BrokerConfig> listeners) {
+    public void use(Map<ListenerEndpoint, BrokerConfig> listeners) {
+        use(listeners, each -> true);
+    }
+
+    private synchronized void use(
+            Map<ListenerEndpoint, BrokerConfig> listeners, Predicate<ListenerEndpoint> takesPlain) {
         List<Mechanism> before = mechanisms;
         List<Mechanism> found = new ArrayList<>();
         try {
-            addMechanisms(listeners, found);
+            addMechanisms(listeners, takesPlain, found);
         } finally {
             mechanisms = found;
             remembered.invalidateAll();
@@ -121,7 +131,10 @@ public final class HttpLogins implements AutoCloseable {
         unused.stream().map(Mechanism::listener).distinct().forEach(SaslLogins::close);
     }
 
-    private void addMechanisms(Map<ListenerEndpoint, BrokerConfig> listeners, List<Mechanism> found) {
+    private void addMechanisms(
+            Map<ListenerEndpoint, BrokerConfig> listeners,
+            Predicate<ListenerEndpoint> takesPlain,
+            List<Mechanism> found) {
         Set<String> scram = new HashSet<>();
         for (Map.Entry<ListenerEndpoint, BrokerConfig> entry : listeners.entrySet()) {
             ListenerEndpoint each = entry.getKey();
@@ -130,6 +143,9 @@ public final class HttpLogins implements AutoCloseable {
             }
             Map<String, Object> own = ListenerConfigs.of(entry.getValue(), each.name());
             List<String> wanted = passwordMechanisms(own, scram);
+            if (!takesPlain.test(each)) {
+                wanted.remove("PLAIN");
+            }
             if (!wanted.isEmpty()) {
                 own.put(BrokerSecurityConfigs.SASL_ENABLED_MECHANISMS_CONFIG, wanted);
                 SaslLogins logins = logins(each, own, users, tokens);

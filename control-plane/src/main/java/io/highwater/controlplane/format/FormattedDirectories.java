@@ -27,6 +27,7 @@ import org.apache.kafka.common.Endpoint;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.metadata.properties.MetaProperties;
 import org.apache.kafka.metadata.properties.MetaPropertiesEnsemble;
+import org.apache.kafka.metadata.properties.MetaPropertiesVersion;
 import org.apache.kafka.metadata.storage.Formatter;
 import org.apache.kafka.raft.DynamicVoter;
 import org.apache.kafka.raft.DynamicVoters;
@@ -83,6 +84,13 @@ final class FormattedDirectories {
             MetaProperties owner = directory.getValue();
             String path = directory.getKey();
             OptionalInt nodeId = owner.nodeId();
+            if (owner.version() == MetaPropertiesVersion.V0
+                    && nodeId.isPresent()
+                    && !DirectoryContent.holdsMetadataLog(settings.metadataLogDirectory())) {
+                throw foreign(
+                        "log directory " + path + " has the data of a broker with ZooKeeper, which stay untouched:"
+                                + " migrate them to KRaft with Kafka 3.9, or begin with an empty directory or volume");
+            }
             if (nodeId.isPresent() && nodeId.getAsInt() != settings.nodeId()) {
                 throw foreign("log directory " + path + " belongs to node " + nodeId.getAsInt() + ", this is node "
                         + settings.nodeId() + ": mount this node's disk there, or mend node.id or log.dirs");

@@ -3,6 +3,7 @@ package io.highwater.controlplane.format;
 import io.highwater.controlplane.NodeIdentity;
 import io.highwater.controlplane.NodeSettings;
 import io.highwater.controlplane.quorum.MetadataLogRepair;
+import io.highwater.controlplane.quorum.StaticConfig;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -49,6 +50,14 @@ public final class NodeFormat {
     /** Any damage of a stopped metadata log, by the log's own directory. Reads all of it, and writes nothing. */
     public static Optional<String> checkMetadataLog(Path directory) throws IOException {
         return MetadataLogRepair.findDamage(directory);
+    }
+
+    /** Whether {@link #readOrFormat} formats an empty directory beside formatted ones. */
+    public static boolean formatsAtStart(NodeSettings settings) {
+        StaticConfig config = new StaticConfig(settings.properties());
+        return !settings.isController()
+                || new StartRules(settings, config, new FirstVoters(settings, config, FirstVoters.Wording.FLAGS))
+                        .isOnlyVoter();
     }
 
     /** Whether all readable directories are formatted. */

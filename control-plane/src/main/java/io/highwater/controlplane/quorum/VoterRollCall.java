@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Asks each voter whether it is there, with a fetch that changes nothing. Connects on the first call. Any thread. */
@@ -45,11 +46,12 @@ public final class VoterRollCall implements AutoCloseable {
             return CompletableFuture.completedFuture(new QuorumState.Voter(id, id == quorum.nodeId()));
         }
         return client.send(voter.get(), MessageRequest.of(QuorumInquiry.emptyFetch(clusterId, 0)))
-                .handle((response, failure) ->
-                        response != null && !response.errorCounts().containsKey(Errors.INCONSISTENT_CLUSTER_ID))
+                .handle((response, failure) -> new QuorumState.Voter(
+                        id,
+                        response != null && !response.errorCounts().containsKey(Errors.INCONSISTENT_CLUSTER_ID),
+                        failure instanceof SaslAuthenticationException))
                 .toCompletableFuture()
-                .completeOnTimeout(false, ANSWER_MS, TimeUnit.MILLISECONDS)
-                .thenApply(answers -> new QuorumState.Voter(id, answers));
+                .completeOnTimeout(new QuorumState.Voter(id, false), ANSWER_MS, TimeUnit.MILLISECONDS);
     }
 
     @Override

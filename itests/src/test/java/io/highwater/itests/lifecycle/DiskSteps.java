@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.common.TopicPartitionReplica;
+import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.errors.ReplicaNotAvailableException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.awaitility.Awaitility;
@@ -34,10 +35,12 @@ final class DiskSteps {
                             .all());
                 } catch (ExecutionException e) {
                     if (!(e.getCause() instanceof ReplicaNotAvailableException
-                            || e.getCause() instanceof UnknownTopicOrPartitionException)) {
+                            || e.getCause() instanceof UnknownTopicOrPartitionException
+                            || (e.getCause() instanceof KafkaStorageException
+                                    && tested.disks().isMissingAny(broker)))) {
                         throw e;
                     }
-                    // The broker has no replica of the partition.
+                    // The broker has no replica of the partition, or lacks the disk.
                 }
             }
         }

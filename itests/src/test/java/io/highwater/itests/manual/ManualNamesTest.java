@@ -152,13 +152,14 @@ class ManualNamesTest {
     @Test
     void eachTestThatThePagesOnDurabilityNameExists() throws IOException {
         Set<String> tests = new HashSet<>();
-        for (String module : List.of("storage", "replication", "broker-server", "itests", "testkit")) {
+        for (String module : List.of("storage", "replication", "broker-server", "itests", "testkit", "coordination")) {
             try (Stream<Path> files = Files.walk(Path.of("..", module, "src/test/java"))) {
                 files.forEach(file -> tests.add(file.getFileName().toString().replace(".java", "")));
             }
         }
 
-        for (String page : List.of("docs/concepts/durability.md", "docs/internals/syncs.md")) {
+        for (String page :
+                List.of("docs/concepts/trust.md", "docs/concepts/durability.md", "docs/internals/syncs.md")) {
             assertThat(ManualPage.of(page).names("`(\\w+(?:Test|IT))`"))
                     .as(page)
                     .isNotEmpty()

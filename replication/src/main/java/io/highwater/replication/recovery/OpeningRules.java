@@ -35,6 +35,17 @@ public final class OpeningRules {
         };
     }
 
+    /**
+     * Whether a replica of which a start has found nothing may have its log in a directory that the start could not use.
+     * The controller's word is not enough for a replica that it may elect: it learns of a new place late.
+     */
+    public static boolean mayBeInUnusableDirectory(ReplicaMetadata metadata) {
+        return metadata.isInMissingDirectory()
+                || metadata.directory() == ReplicaMetadata.Directory.UNSUPPORTED
+                || metadata.isEligible()
+                || metadata.isCountedOn();
+    }
+
     /** If another replica leads and this one cannot before it is in sync, or if there is no other and the topic accepts the loss. */
     private static boolean mayBeginEmpty(ReplicaMetadata metadata) {
         if (metadata.hasLeader() && !metadata.isInSync()) {

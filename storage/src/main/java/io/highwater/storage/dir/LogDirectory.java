@@ -290,6 +290,11 @@ public final class LogDirectory implements AutoCloseable {
      * @throws IOException if it cannot be written, or is not mounted any more
      */
     public void probe() throws IOException {
+        probe(path);
+    }
+
+    /** The same for a log directory that is not open. */
+    public static void probe(Path path) throws IOException {
         Files.size(path.resolve(DirectoryIdentity.FILE_NAME));
         Path file = path.resolve(".highwater-probe");
         try (FileOutputStream out = new FileOutputStream(file.toFile())) {

@@ -22,6 +22,7 @@ final class NodeTraces {
             ".highwater-caught-up",
             ".highwater-in-doubt",
             ".highwater-scrub",
+            ".highwater-log-dirs",
             "backup-store-in-use");
 
     private NodeTraces() {}

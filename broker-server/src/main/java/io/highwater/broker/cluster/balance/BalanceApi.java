@@ -258,7 +258,7 @@ public final class BalanceApi implements AutoCloseable {
                 node,
                 reader.partitions(image, Map.of()),
                 brokers,
-                new StopCheck.Quorum(quorum.hasActiveController(), voters, answeringVoters)));
+                new StopCheck.Quorum(quorum.hasActiveController(), voters, answeringVoters, quorum.refusingVoters())));
     }
 
     private static Answer json(Object value) {

@@ -137,6 +137,10 @@ final class ClusterReader {
         Map<Integer, StopCheck.Said> said = new HashMap<>();
         ask(pings, new DescribeLogDirsRequestData().setTopics(new DescribableLogDirTopicCollection()))
                 .forEach((id, response) -> said.put(id, said(response)));
+        int self = config.current().nodeId();
+        String refusal = "it runs, but refuses the login of broker " + self + ". If the brokers' password has changed,"
+                + " restart broker " + self + " with the new one";
+        pings.refusingBrokers().forEach(id -> said.putIfAbsent(id, new StopCheck.Said(refusal, Set.of())));
         return said;
     }
 

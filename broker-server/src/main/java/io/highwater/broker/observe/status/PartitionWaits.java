@@ -65,10 +65,16 @@ public record PartitionWaits(ClusterImage image, Map<PartitionName, ReplicaState
                 .distinct()
                 .toList();
         List<Integer> running = partition.replicas().stream()
-                .filter(id -> isRunning(id) && !partition.isHandedOver(id))
+                .filter(id -> isRunning(id) && !partition.isHandedOver(id) && !lacksDirectory(id, partition))
                 .toList();
+        List<Integer> withoutDisk =
+                complete.stream().filter(id -> lacksDirectory(id, partition)).toList();
         String waits = "The election for " + partition.topicPartition() + " waits for a replica that was in sync"
-                + (complete.isEmpty() ? "." : ", on " + brokers(complete) + ".");
+                + (complete.isEmpty() ? "." : ", on " + brokers(complete) + ".")
+                + (withoutDisk.isEmpty()
+                        ? ""
+                        : " Its log directory on " + brokers(withoutDisk)
+                                + " has failed or is missing: restart with that disk to get the records back.");
         if (running.isEmpty()) {
             return waits + " No other replica can lead, so that has no time limit.";
         }
@@ -154,6 +160,14 @@ public record PartitionWaits(ClusterImage image, Map<PartitionName, ReplicaState
     private Optional<String> setting(ConfigResource.Type type, String resource, String name) {
         return Optional.ofNullable(
                 image.config(new ConfigResource(type, resource)).get(name));
+    }
+
+    private boolean lacksDirectory(int id, PartitionView partition) {
+        BrokerView broker = image.broker(id);
+        return broker != null
+                && partition.assignedTo(id)
+                && !partition.isHandedOver(id)
+                && !broker.isOnline(partition.directoryOf(id));
     }
 
     private boolean isRunning(int id) {

@@ -67,9 +67,11 @@ final class HealthFindings {
                     "LINK_BROKEN",
                     matters,
                     Sentences.of(Sentences.brokers(followers) + " cannot fetch from broker " + id)
-                            + (followers.size() == 1
-                                    ? " Check the network between them."
-                                    : " Check broker " + id + ", its network and its address."));
+                            + (NodeFindings.refusedBy(id, nodes).containsAll(followers)
+                                    ? " It refuses the login."
+                                    : followers.size() == 1
+                                            ? " Check the network between them."
+                                            : " Check broker " + id + ", its network and its address."));
         }
         NodeHealth own = health.get(id);
         List<Integer> others = nodes.saying(each -> each.unreachable().contains(id)).stream()

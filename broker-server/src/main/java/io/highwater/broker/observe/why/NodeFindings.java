@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -84,7 +85,15 @@ final class NodeFindings {
         List<Integer> following = quorum.hasActiveController() ? nodes.saying(NodeHealth::hasController) : List.of();
         List<Integer> silent = quorum.silentVoters().stream()
                 .filter(id -> id != quorum.activeController() && !following.contains(id))
+                .filter(id -> !quorum.refusingVoters().contains(id))
                 .toList();
+        quorum.refusingVoters()
+                .forEach(
+                        id -> add(
+                                "NODE_LOGIN_REFUSED",
+                                true,
+                                "Node " + nodes.self() + " cannot log in to controller " + id
+                                        + ". Compare the users and passwords in sasl.jaas.config of their controller listeners."));
         int answering = quorum.voters().size() - silent.size();
         String rollCall = answering + " of " + count(quorum.voters().size(), "voter")
                 + (answering == 1 ? " answers" : " answer") + " node " + nodes.self() + ", and " + quorum.majority()
@@ -202,6 +211,17 @@ final class NodeFindings {
                     "Broker " + broker + " has " + count(facts.offlineReplicas(), "offline replica")
                             + ". Its log has the cause.");
         }
+    }
+
+    /** The brokers that cannot log in to this one. */
+    static List<Integer> refusedBy(int broker, Evidence.Nodes nodes) {
+        String subject = Condition.loginRefusedBy(broker).subject();
+        return nodes.conditions().entrySet().stream()
+                .filter(node ->
+                        node.getValue().stream().anyMatch(each -> each.subject().equals(subject)))
+                .map(Map.Entry::getKey)
+                .sorted()
+                .toList();
     }
 
     /** Whether the topic of a coordinator cannot be created. */

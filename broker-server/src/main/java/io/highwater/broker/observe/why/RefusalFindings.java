@@ -164,6 +164,11 @@ final class RefusalFindings {
                 causeOf(new Subject("", "", "", subject.transactionalId()), nodes.facts().values().stream())
                         .filter(cause -> cause.isFailure() || refusal.cause().contains("PRODUCER"))
                         .map(KnownCauses.Cause::text);
+            case "LOGIN_FAILED" ->
+                Optional.of(NodeFindings.refusedBy(broker, nodes))
+                        .filter(refused -> !refused.isEmpty())
+                        .map(refused -> "At the inter-broker listener, these are logins of "
+                                + Sentences.brokers(refused) + ". At another, check the client's user and password.");
             case "TLS_FAILED" ->
                 nodes.conditions().getOrDefault(broker, List.of()).stream()
                         .filter(each -> each.cause().equals(CertificateValidity.INVALID)

@@ -1,6 +1,7 @@
 package io.highwater.broker.observe.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.github.benmanes.caffeine.cache.Cache;
@@ -22,6 +23,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -32,6 +34,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -39,6 +42,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
@@ -96,6 +100,9 @@ class HttpRightsTest {
                 .put("carol", new ScramFormatter(mechanism).generateCredential("carols", 4096));
         BrokerConfig config = config(broker);
         logins = new HttpLogins(config, "INSIDE", users, new DelegationTokenCache(ScramMechanism.mechanismNames()));
+        prepared.clear();
+        logins.use(config.listeners().stream()
+                .collect(Collectors.toMap(each -> each, each -> config, (one, other) -> one, LinkedHashMap::new)));
         HttpSecurity security =
                 new HttpSecurity(null, null, null, null, Set.of(), () -> ListenerStores.read(config, "INSIDE"), null);
         int port = new HttpEndpoint(
@@ -124,6 +131,17 @@ class HttpRightsTest {
                 .toCompletableFuture()
                 .orTimeout(10, TimeUnit.SECONDS)
                 .join();
+    }
+
+    @Test
+    void aPlainUserOfClientsIsUnknownUntilItsListenerHasItsDynamicSettings() throws Exception {
+        String bob = "Basic " + Base64.getEncoder().encodeToString("bob:bobs".getBytes(StandardCharsets.UTF_8));
+        InetAddress here = InetAddress.getLoopbackAddress();
+        try (HttpLogins starting = new HttpLogins(
+                config(broker), "INSIDE", users, new DelegationTokenCache(ScramMechanism.mechanismNames()))) {
+            assertThatThrownBy(() -> starting.principal(null, bob, here)).hasMessageContaining("nobody has this name");
+        }
+        assertThat(logins.principal(null, bob, here).getName()).isEqualTo("bob");
     }
 
     private static BrokerConfig config(TestCertificate certificate) {

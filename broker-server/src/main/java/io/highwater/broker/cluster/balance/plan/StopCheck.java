@@ -30,8 +30,14 @@ public record StopCheck(
      * The controllers.
      *
      * @param answering the voters that have answered just now
+     * @param refusing those that have refused the login of the node that asks
      */
-    public record Quorum(boolean hasLeader, Set<Integer> voters, Set<Integer> answering) {}
+    public record Quorum(boolean hasLeader, Set<Integer> voters, Set<Integer> answering, List<Integer> refusing) {
+        /** One in which no login was refused. */
+        public Quorum(boolean hasLeader, Set<Integer> voters, Set<Integer> answering) {
+            this(hasLeader, voters, answering, List.of());
+        }
+    }
 
     /**
      * What a broker has said of itself just now.
@@ -79,6 +85,10 @@ public record StopCheck(
                     + " controllers would answer, and it needs " + majority + ".");
         }
         boolean quorumHolds = reasons.isEmpty();
+        if (!quorumHolds) {
+            quorum.refusing.forEach(id -> reasons.add("Controller " + id
+                    + " does not count: it runs, but refuses the login of the node that was asked."));
+        }
         describe(offline, "would go offline", reasons);
         describe(under, "would fall below min.insync.replicas", reasons);
         describe(alone, "would have only one copy in sync", reasons);
