@@ -103,7 +103,8 @@ apply_bitnami_conventions() {
     fi
     # With three controllers or more, internal topics keep their three replicas.
     if [[ ${settings[controller.quorum.voters]:-${settings[controller.quorum.bootstrap.servers]:-}} != *,*,* ]]; then
-        default offsets.topic.replication.factor 1
+        # A node without roles has this default anyway, and only the user's own value shows that it is meant to be alone.
+        if [ -n "${settings[process.roles]:-}" ]; then default offsets.topic.replication.factor 1; fi
         for name in replication.factor min.isr; do
             default "transaction.state.log.$name" 1
             default "share.coordinator.state.topic.$name" 1

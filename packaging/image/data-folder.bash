@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2034,SC2154 # `run` sources this file, has say, die, image_root and metadata_dir, and uses log_dirs
+# shellcheck shell=bash disable=SC2034,SC2154 # `run` sources this file, has say, die and the variables that it reads, and uses log_dirs
 # Finds the folder for the data, if no setting names one: that of the image which this one replaces.
 
 own_folder=/var/lib/kafka/data # also Confluent's
@@ -6,7 +6,7 @@ bitnami_folder=/bitnami/kafka/data
 # The second is that of apache/kafka with variables, and the third without.
 known_folders=("$bitnami_folder" /tmp/kafka-logs /tmp/kraft-combined-logs "$own_folder")
 
-# Sets `mount_point` to the mount that keeps a folder beyond the container. Fails for a tmpfs and for an anonymous volume,
+# Sets `mount_point` and `mount_source` to the mount that keeps a folder beyond the container. Fails for a tmpfs and for an anonymous volume,
 # which every container has for the image's own folder.
 find_mount() { # FOLDER
     local source point rest deepest=
@@ -14,7 +14,7 @@ find_mount() { # FOLDER
     [ -r "$image_root/proc/self/mountinfo" ] || return
     while read -r _ _ _ source point rest; do
         if [[ $point == / || $1/ != "$point"/* || ${#point} -lt ${#deepest} ]]; then continue; fi
-        deepest=$point mount_point=$point
+        deepest=$point mount_point=$point mount_source=$source
         if [[ ($source == / && " $rest" == *' - tmpfs '*) || $source =~ /[0-9a-f]{64}(/_data)?$ ]]; then mount_point=; fi
     done < "$image_root/proc/self/mountinfo"
     [ -n "$mount_point" ]
@@ -23,6 +23,22 @@ find_mount() { # FOLDER
 # A mount of all of /tmp says little: it often has another purpose, and may have the files of a Kafka on the host.
 is_in_mounted_tmp() { find_mount "$1" && [ "$mount_point" = /tmp ]; } # FOLDER
 has_own_mount() { find_mount "$1" && [ "$mount_point" != /tmp ]; }    # FOLDER
+
+is_of_other_node() { # FOLDER
+    local owner
+    owner=$(sed -n 's/^node\.id=//p' "$image_root$1/meta.properties" 2> /dev/null) || true
+    [[ $owner:${node_id:-1} =~ ^[0-9]+:[0-9]+$ ]] && ((10#$owner != 10#${node_id:-1})) &&
+        say "$1 is not used: it has the data of node $owner"
+}
+
+# Only apache/kafka keeps data in a mounted /tmp. A folder of the host with the sticky bit is made for sharing, and of
+# nodes that share another one, only the first gets it.
+claim_tmp() {
+    local tmp=$image_root/tmp
+    [ "${replaces_apache:-yes}" = yes ] && find_mount /tmp/kafka-logs && [ ! -e "$tmp/kafka-logs/meta.properties" ] || return 1
+    [[ ! -k $tmp || $mount_source == */_data ]] || return 1
+    ln -sT "${node_id:-1}" "$tmp/.highwater-node" 2> /dev/null || [ "$(readlink "$tmp/.highwater-node")" = "${node_id:-1}" ]
+}
 
 # Nodes of older images have both logs in the folders outside /tmp, also where metadata.log.dir names these.
 is_only_for_metadata() { # FOLDER
@@ -45,7 +61,11 @@ choose_data_folder() {
         if is_only_for_metadata "$folder"; then continue; fi
         if has_own_mount "$folder"; then mounted+=("$folder"); fi
         if [ ! -e "$image_root$folder/meta.properties" ]; then continue; fi
-        if is_in_mounted_tmp "$folder"; then with_data_in_tmp+=("$folder"); else with_data+=("$folder"); fi
+        if ! is_in_mounted_tmp "$folder"; then
+            with_data+=("$folder")
+        elif ! is_of_other_node "$folder"; then
+            with_data_in_tmp+=("$folder")
+        fi
     done
     if grep -Eqs ' /bitnami(/kafka(/data)?)? ' "$image_root/proc/self/mountinfo" &&
         [ "${with_data[0]:-$bitnami_folder}" = $bitnami_folder ]; then
@@ -54,7 +74,7 @@ choose_data_folder() {
         only_one 'have the data of a node' "${with_data[@]}"
     elif [ $((${#with_data_in_tmp[@]} + ${#mounted[@]})) != 0 ]; then
         only_one 'are mounted for data' "${with_data_in_tmp[@]}" "${mounted[@]}"
-    elif find_mount /tmp/kafka-logs && [ -w "$image_root$mount_point" ]; then
+    elif claim_tmp; then
         log_dirs=/tmp/kafka-logs
     else
         log_dirs=$own_folder
@@ -71,4 +91,7 @@ warn_of_unused_mount() {
             return
         fi
     done
+    if is_in_mounted_tmp /tmp/kafka-logs; then
+        say "the data in $first end with this container. To keep them in the mounted /tmp, name a folder of this node in KAFKA_LOG_DIRS"
+    fi
 }

@@ -135,7 +135,7 @@ record Arguments(CommandTable command, List<Given> options, List<String> operand
                     return BrokerConfig.load(null, given);
                 }
             }
-            return BrokerConfig.load(file, settings());
+            return BrokerConfig.load(file, settings(), Container.IS_ENTRY ? Container::note : null);
         } catch (IOException e) {
             throw new StartRefusedException("cannot read the settings file " + file() + ": " + Reason.of(e), e);
         } catch (InvalidSettingException e) {

@@ -89,14 +89,17 @@ public final class Commands {
             Arguments arguments = ArgumentParser.parse(words);
             return implementation(arguments, out, err).run(arguments);
         } catch (WrongUsageException e) {
-            err.println("highwater: " + Phrases.printable(Reason.of(e)) + " (see highwater "
+            err.println(Container.ERROR + Phrases.printable(Reason.of(e)) + " (see highwater "
                     + (command == null ? "" : command + " ") + "--help)");
             return WRONG_USAGE;
         } catch (StartRefusedException e) {
-            err.println("highwater: " + e.getMessage());
+            err.println(Container.ERROR + e.getMessage());
             return REFUSED;
         } catch (Exception e) {
             e.printStackTrace(err);
+            if (Container.IS_ENTRY) {
+                err.println(Container.ERROR + Phrases.printable(Reason.of(e)));
+            }
             return REFUSED;
         }
     }

@@ -36,6 +36,10 @@ final class StartCommand implements Command {
         awaitHalt(stop);
         broker.stop();
         awaitHalt(stop);
+        String fault = stop.fault();
+        if (fault != null && Container.IS_ENTRY) {
+            throw new StartRefusedException(fault); // as the last line
+        }
         return stop.exitCode();
     }
 

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.types.Password;
@@ -77,9 +78,24 @@ public final class BrokerConfig {
      * @throws IOException if the file cannot be read
      */
     public static BrokerConfig load(@Nullable Path file, Map<String, String> overrides) throws IOException {
+        return load(file, overrides, null);
+    }
+
+    /**
+     * The same for the image, where the settings of a broker with ZooKeeper start a {@link LoneBroker}.
+     *
+     * @param notes gets what the user should know of that; null outside the image
+     */
+    public static BrokerConfig load(
+            @Nullable Path file, Map<String, String> overrides, @Nullable Consumer<String> notes) throws IOException {
         Map<String, String> given = file == null ? overrides : SettingsFile.read(file, overrides);
         if (file != null && given.isEmpty()) {
             throw new IOException("it has no settings");
+        }
+        if (notes != null && LoneBroker.appliesTo(given)) {
+            LoneBroker lone = new LoneBroker(given, file != null);
+            lone.notes().forEach(notes);
+            return of(Defaults.singleNode(lone.settings()));
         }
         try {
             return of(file == null ? Defaults.singleNode(given) : given);

@@ -7,6 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Default settings for a start without a configuration file. */
 final class Defaults {
+    static final String DATA_DIRECTORY = "./highwater-data";
+
     private static final String LISTENERS = "listeners";
     private static final String CONTROLLER_ADDRESS = "127.0.0.1:9093";
 
@@ -20,7 +22,7 @@ final class Defaults {
             Map.entry(LISTENERS, "PLAINTEXT://127.0.0.1:9092,CONTROLLER://" + CONTROLLER_ADDRESS),
             Map.entry("controller.listener.names", "CONTROLLER"),
             Map.entry("controller.quorum.bootstrap.servers", CONTROLLER_ADDRESS),
-            Map.entry("log.dirs", "./highwater-data"),
+            Map.entry("log.dirs", DATA_DIRECTORY),
             Map.entry("group.initial.rebalance.delay.ms", "0"),
             Map.entry("group.streams.initial.rebalance.delay.ms", "0"),
             Map.entry("offsets.topic.replication.factor", "1"),

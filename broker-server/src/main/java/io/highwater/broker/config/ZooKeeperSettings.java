@@ -12,7 +12,7 @@ final class ZooKeeperSettings {
 
     /** Names ZooKeeper first if that is why the given settings are refused. */
     static InvalidSettingException explain(InvalidSettingException refusal, Map<String, String> given) {
-        if (!given.containsKey(CONNECT) || given.containsKey("process.roles")) {
+        if (!LoneBroker.appliesTo(given)) {
             return refusal;
         }
         return new InvalidSettingException(

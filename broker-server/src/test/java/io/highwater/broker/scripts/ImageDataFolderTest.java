@@ -107,6 +107,30 @@ class ImageDataFolderTest {
     }
 
     @Test
+    void aSharedTmpGetsNoData() throws Exception {
+        container(directory, List.of(NAMED.formatted("/tmp")));
+
+        assertThat(start("KAFKA_CFG_NODE_ID=1")).contains("log.dirs=" + OWN, "KAFKA_LOG_DIRS");
+        assertThat(start("KAFKA_ZOOKEEPER_CONNECT=zoo:2181")).contains("log.dirs=" + OWN);
+        assertThat(start("KAFKA_NODE_ID=1")).contains("log.dirs=" + APACHE);
+        assertThat(start("KAFKA_NODE_ID=2")).contains("log.dirs=" + OWN);
+
+        container(directory, List.of(LASTING.get(1).formatted("/tmp")));
+        Files.setAttribute(directory.resolve("tmp"), "unix:mode", Integer.parseInt("1777", 8));
+        assertThat(start("KAFKA_NODE_ID=1")).contains("log.dirs=" + OWN);
+    }
+
+    @Test
+    void dataInAMountedTmpAreFoundByTheirNodeAlone() throws Exception {
+        container(directory, List.of(NAMED.formatted("/tmp")));
+        Files.writeString(
+                Files.createDirectories(Path.of(directory + APACHE)).resolve("meta.properties"), "node.id=2\n");
+
+        assertThat(start("KAFKA_CFG_NODE_ID=2")).contains("log.dirs=" + APACHE);
+        assertThat(start("KAFKA_NODE_ID=1")).contains("log.dirs=" + OWN);
+    }
+
+    @Test
     void aFolderForBothLogsKeepsItsTopics() throws Exception {
         String metadata = "KAFKA_METADATA_LOG_DIR=" + APACHE;
         container(directory, List.of(NAMED.formatted(APACHE)));

@@ -1,0 +1,165 @@
+package io.highwater.broker.config;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+
+/** Turns the settings of a broker with ZooKeeper into those of a node that is its own controller, for the image. */
+final class LoneBroker {
+    private static final String CONTROLLER = "CONTROLLER";
+    private static final String AUTHORIZER = "authorizer.class.name";
+    private static final int CONTROLLER_PORT = 9093;
+    private static final int MIN_SEGMENT_BYTES = 1 << 20;
+
+    private final Map<String, String> settings;
+    private final List<String> notes = new ArrayList<>();
+
+    /** Whether these settings are those of a broker with ZooKeeper. */
+    static boolean appliesTo(Map<String, String> given) {
+        return given.containsKey(ZooKeeperSettings.CONNECT) && !given.containsKey("process.roles");
+    }
+
+    /**
+     * @param isFromFile whether a file has the settings, and not only the command line
+     * @throws InvalidSettingException if they suggest that other brokers share the ZooKeeper
+     */
+    LoneBroker(Map<String, String> given, boolean isFromFile) {
+        settings = new HashMap<>(given);
+        notes.add("this broker runs alone in KRaft mode: it uses no ZooKeeper, and no other broker joins it");
+        Optional<String> several = SeveralBrokers.advice(given);
+        if (several.isPresent() && (isFromFile || !mayHaveRunAlone(given))) {
+            throw new InvalidSettingException(ZooKeeperSettings.CONNECT, several.get());
+        }
+        several.ifPresent(advice -> notes.add("warning: each broker is a cluster of its own, although " + advice));
+        settings.keySet().removeIf(name -> name.startsWith("zookeeper."));
+        takeValuesOfKafka3();
+        addController();
+    }
+
+    /** To be completed by the defaults of a single node. */
+    Map<String, String> settings() {
+        return settings;
+    }
+
+    /** A line that says how the broker runs, and one for each value that was changed. */
+    List<String> notes() {
+        return notes;
+    }
+
+    /** Settings that have started a release must go on to start: those that need no change, or have their own ZooKeeper. */
+    private static boolean mayHaveRunAlone(Map<String, String> given) {
+        if (given.getOrDefault(ZooKeeperSettings.CONNECT, "").matches("(localhost|127\\.0\\.0\\.1):.*")) {
+            return true;
+        }
+        try {
+            var unused = BrokerConfig.of(Defaults.singleNode(given));
+            return !given.getOrDefault(AUTHORIZER, "").startsWith("kafka.security.");
+        } catch (InvalidSettingException e) {
+            return false;
+        }
+    }
+
+    private void takeValuesOfKafka3() {
+        for (String name : List.copyOf(settings.keySet())) {
+            if (name.endsWith("callback.handler.class")) {
+                change(name, value -> value.replace(".oauthbearer.secured.", ".oauthbearer."));
+            } else if (name.matches(
+                    "(advertised\\.)?listeners|log\\.dirs|metric\\.reporters|sasl\\.enabled\\.mechanisms")) {
+                change(name, value -> value.replaceAll("^[\\s,]+|,[\\s,]*(?=,|$)", ""));
+            } else if (name.matches("remote\\.log\\.manager\\.(copier|expiration)\\.thread\\.pool\\.size")) {
+                change(name, value -> value.equals("-1") ? "10" : value);
+            }
+        }
+        change(
+                AUTHORIZER,
+                value -> value.matches("kafka\\.security\\.(authorizer\\.|auth\\.Simple)AclAuthorizer")
+                        ? "org.apache.kafka.metadata.authorizer.StandardAuthorizer"
+                        : value);
+        change(
+                "log.segment.bytes",
+                value -> value.matches("\\d{1,7}")
+                        ? Integer.toString(Math.max(MIN_SEGMENT_BYTES, Integer.parseInt(value)))
+                        : value);
+        change("num.replica.fetchers", value -> value.equals("0") ? "1" : value);
+        List.of("broker.id", "node.id").forEach(name -> change(name, value -> value.equals("-1") ? "1" : value));
+        copy("broker.id", "node.id");
+        // The default of a single node would win over log.dir, and still has to where it has data.
+        if (!Files.exists(Path.of(Defaults.DATA_DIRECTORY, "meta.properties"))) {
+            copy("log.dir", "log.dirs");
+        }
+        rename("delegation.token.master.key", "delegation.token.secret.key");
+        rename(
+                "log.message.timestamp.difference.max.ms",
+                "log.message.timestamp.before.max.ms",
+                "log.message.timestamp.after.max.ms");
+    }
+
+    private void change(String name, UnaryOperator<String> toNew) {
+        String old = settings.getOrDefault(name, "").strip();
+        String now = toNew.apply(old);
+        if (!now.equals(old)) {
+            settings.put(name, now);
+            notes.add(name + " is " + now + " in place of " + old + ", which Kafka 4 does not take");
+        }
+    }
+
+    private void rename(String old, String... names) {
+        List.of(names).forEach(name -> copy(old, name));
+        if (settings.remove(old) != null) {
+            notes.add(old + " is taken for " + String.join(" and ", names));
+        }
+    }
+
+    private void copy(String from, String to) {
+        settings.computeIfAbsent(to, absent -> settings.get(from));
+    }
+
+    private void addController() {
+        String listeners = settings.getOrDefault(Listeners.LISTENERS, "PLAINTEXT://:9092");
+        if (settings.containsKey(Listeners.CONTROLLER_NAMES)
+                || settings.containsKey(Quorum.VOTERS)
+                || settings.containsKey(Quorum.BOOTSTRAP_SERVERS)
+                || listeners.matches("(?s)(.*,)?\\s*" + CONTROLLER + ":.*")) {
+            return; // the user has described one
+        }
+        int port = CONTROLLER_PORT;
+        while (Pattern.compile(":" + port + "\\b").matcher(listeners).find()) {
+            port++;
+        }
+        settings.put(Listeners.LISTENERS, listeners + "," + CONTROLLER + "://127.0.0.1:" + port);
+        boolean hasAuthorizer = !settings.getOrDefault(AUTHORIZER, "").isBlank();
+        List<String> protocols = new ArrayList<>(List.of(settings.getOrDefault(
+                        Listeners.PROTOCOL_MAP,
+                        "PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT,SASL_SSL:SASL_SSL")
+                .split(",", -1)));
+        protocols.removeIf(entry -> entry.isBlank() || entry.strip().startsWith(CONTROLLER + ":"));
+        protocols.add(CONTROLLER + (hasAuthorizer ? ":SASL_PLAINTEXT" : ":PLAINTEXT"));
+        settings.put(Listeners.PROTOCOL_MAP, String.join(",", protocols));
+        if (hasAuthorizer) {
+            addOwnUser();
+        }
+    }
+
+    /** The broker needs all rights at its controller. As {@code ANONYMOUS}, it would share them with clients. */
+    private void addOwnUser() {
+        String user = "node-" + UUID.randomUUID();
+        String prefix = "listener.name." + CONTROLLER.toLowerCase(Locale.ROOT) + ".";
+        settings.put("sasl.mechanism.controller.protocol", "PLAIN");
+        settings.put(prefix + "sasl.enabled.mechanisms", "PLAIN");
+        settings.put(
+                prefix + "plain.sasl.jaas.config",
+                "org.apache.kafka.common.security.plain.PlainLoginModule required"
+                        + " username=\"%1$s\" password=\"%2$s\" user_%1$s=\"%2$s\";"
+                                .formatted(user, UUID.randomUUID()));
+        settings.merge("super.users", "User:" + user, (given, own) -> given + ";" + own);
+        notes.add("super.users also has a random user, as which this broker logs in to its own controller");
+    }
+}
