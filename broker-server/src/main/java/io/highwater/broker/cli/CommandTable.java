@@ -25,6 +25,8 @@ import static io.highwater.broker.cli.Option.URL;
 import static io.highwater.broker.cli.Option.WAIT;
 
 import io.highwater.broker.backup.store.StoreRetries;
+import io.highwater.broker.cli.demo.DemoRun;
+import io.highwater.broker.cli.demo.LessonCluster;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -204,6 +206,25 @@ enum CommandTable {
                     "the addresses that clients get: one host for all, or HOST:PORT of each broker, with commas")),
     VERSION("", "print the versions of Highwater, of Kafka's protocol, and of Java", ""),
     APIS("", "print the supported versions of each Kafka API, as Markdown", ""),
+    DEMO(
+            "",
+            "run three brokers and the clients of a small shop until Ctrl-C, and then delete their data",
+            "0 after a signal, 1 if it cannot start or has failed",
+            new Row(Option.DIR, "a folder that is empty, or left by a demo; by default " + DemoRun.DEFAULT_DIR),
+            new Row(Option.BASE_PORT, "the first port; by default " + DemoRun.DEFAULT_PORT)),
+    LESSON(
+            "COMMAND",
+            "step through replication, one fetch at a time",
+            "0 if it is done, 1 if not",
+            new Row(Option.BASE_PORT, "for up: the first port; by default " + LessonCluster.DEFAULT_PORT)),
+    CLUSTER(
+            "COMMAND",
+            "run several nodes on this machine in the background",
+            "0 if it is done, 1 if not",
+            new Row(Option.DIR, "for settings, data and logs; by default HIGHWATER_CLUSTER_DIR, or highwater-cluster"),
+            new Row(Option.BASE_PORT, "for a new cluster: the first port; by default " + ClusterCommand.DEFAULT_PORT),
+            new Row(SET, "for a new cluster: a setting of all nodes; can be repeated"),
+            new Row(Option.SECURE, "for a new cluster: mutual TLS, so clients need a certificate, and rights")),
     /** For the launcher only. */
     TRAIN("", "start and stop a node in a temporary directory, to make the class archive", "");
 
@@ -251,6 +272,16 @@ enum CommandTable {
 
     String summary() {
         return summary;
+    }
+
+    /** Lines that only {@code --help} has. */
+    String details() {
+        return switch (this) {
+            case CLUSTER -> ClusterCommand.HELP;
+            case LESSON -> LessonCommand.HELP;
+            case DEMO -> "Meanwhile, highwater cluster --dir DIR kills, pauses and starts its nodes.\n";
+            default -> "";
+        };
     }
 
     /** Empty if it always succeeds. */

@@ -8,6 +8,7 @@ import io.highwater.broker.thread.FatalErrors;
 import io.highwater.broker.thread.Threads;
 import io.highwater.coordination.history.Phrases;
 import java.io.PrintStream;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -79,6 +80,9 @@ public final class Commands {
 
     static int run(String[] line, PrintStream out, PrintStream err) {
         List<String> words = new ArrayList<>(List.of(line));
+        if (words.indexOf("help") == 0) {
+            words.set(0, "--help");
+        }
         boolean wantsHelp = words.isEmpty() || words.removeAll(List.of("--help", "-h"));
         CommandTable command = ArgumentParser.commandOf(words);
         if (wantsHelp) {
@@ -119,6 +123,9 @@ public final class Commands {
                     out.print(CompatibilityStatement.markdown());
                     return 0;
                 };
+            case DEMO -> new DemoCommand(out, err);
+            case LESSON -> new LessonCommand(Path.of(LessonCommand.DIR), out, err);
+            case CLUSTER -> new ClusterCommand(out, err);
             case TRAIN -> new TrainCommand();
         };
     }

@@ -22,14 +22,12 @@ final class Help {
     static String ofAll() {
         StringBuilder text = new StringBuilder("highwater COMMAND [OPTION]...\n\n");
         listed().forEach(command -> text.append(wrapped("  " + command, COMMAND_COLUMN, command.summary())));
-        text.append(wrapped("  demo", COMMAND_COLUMN, "run three brokers with traffic, to look at and to try things"));
-        text.append(wrapped("  lesson", COMMAND_COLUMN, "step through replication, one fetch at a time"));
-        text.append(wrapped("  cluster", COMMAND_COLUMN, "run several nodes on this machine in the background"));
         return text + "\nhighwater COMMAND --help lists the options of a command.\n";
     }
 
     static String of(CommandTable command) {
         StringBuilder text = new StringBuilder(command.usage() + "\n\n" + wrapped("", 0, sentence(command.summary())));
+        text.append(command.details());
         if (!command.rows().isEmpty()) {
             text.append('\n');
             for (Row row : command.rows()) {

@@ -43,7 +43,9 @@ enum Option {
     HOST("ADDRESS", "--host"),
     BASE_PORT("PORT", "--base-port"),
     HTTP_PORT("PORT", "--http-port"),
-    ADVERTISE("LIST", "--advertise");
+    ADVERTISE("LIST", "--advertise"),
+    DIR("DIR", "--dir"),
+    SECURE("", "--secure");
 
     private final String value;
 

@@ -3,6 +3,7 @@ package io.highwater.broker.cli;
 import io.highwater.broker.boot.Broker;
 import io.highwater.broker.boot.StartRefusedException;
 import io.highwater.broker.boot.StopRequest;
+import io.highwater.broker.cli.local.StopFile;
 import io.highwater.broker.config.BrokerConfig;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,6 +16,7 @@ final class StartCommand implements Command {
     public int run(Arguments arguments) throws InterruptedException {
         StopRequest stop = new StopRequest();
         StopSignals.install(stop::bySignal);
+        StopFile.watch(stop::bySignal);
         // No step of an orderly stop is needed after a breakdown, and each could hang. Closed sockets tell the others.
         var unused = stop.breakdown().thenRun(() -> Runtime.getRuntime().halt(stop.exitCode()));
         BrokerConfig config = arguments.config();

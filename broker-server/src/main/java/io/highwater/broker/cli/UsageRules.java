@@ -33,7 +33,7 @@ final class UsageRules {
         CommandTable command = arguments.command();
         List<String> operands = arguments.operands();
         int maxOperands = switch (command) {
-            case VERIFY -> Integer.MAX_VALUE;
+            case VERIFY, CLUSTER, LESSON -> Integer.MAX_VALUE;
             case WHY, BACKUP -> 2;
             case DRAIN, CAN_STOP, RESTORE -> 1;
             default -> 0;

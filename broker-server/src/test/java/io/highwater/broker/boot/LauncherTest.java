@@ -2,22 +2,21 @@ package io.highwater.broker.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.File;
 import java.io.IOException;
-import java.io.Reader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.security.KeyStore;
-import java.util.Properties;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests single functions of {@code bin/highwater} and {@code bin/cluster.bash}. */
+/** Tests single functions of {@code bin/highwater}. */
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs bash")
 class LauncherTest {
     private static final Path LAUNCHER =
             Path.of("../bin/highwater").toAbsolutePath().normalize();
@@ -159,15 +158,6 @@ class LauncherTest {
         assertThat(output.contains("-XX:+IgnoreUnrecognizedVMOptions")).isEqualTo(isIgnored);
     }
 
-    @ParameterizedTest
-    @CsvSource({"touch demo-pid, true", "echo lesson=yes > cluster, true", "echo nodes=3 > cluster, false"})
-    void onlyTheNodesOfADemoOrLessonRunWithoutTheOptimizingCompiler(String setUp, boolean isQuick) throws Exception {
-        String options = bash(asJava(17) + setUp + "; dir=$PWD; prepare() { :; }; use_archive() { :; };"
-                + " prepare_nodes; echo \"${jvm[*]}\"");
-
-        assertThat(options.contains("-XX:TieredStopAtLevel=1")).isEqualTo(isQuick);
-    }
-
     private static String asJava(int version) {
         return "echo 1 > built; dist=$PWD; export HIGHWATER_HEAP=1g; about_java() { echo 'JAVA_VERSION=\"" + version
                 + "\"'; }; ";
@@ -282,74 +272,11 @@ class LauncherTest {
     @Test
     void helpBeginsWithWhatACommandIsFor() throws Exception {
         assertThat(bash("usage \"$1\"")).startsWith("highwater: ");
-        assertThat(bash("cluster help")).startsWith("highwater cluster: ");
     }
 
-    @Test
-    void allPathsToAClusterDirectoryAreEquivalent() throws Exception {
-        Path folder = Files.createDirectory(directory.toRealPath().resolve("demo"));
-        Path link = Files.createSymbolicLink(directory.resolve("link"), folder);
-
-        assertThat(settled(folder + "/")).isEqualTo(folder.toString());
-        assertThat(settled(link.toString())).isEqualTo(folder.toString());
-        assertThat(settled(folder + "/.")).isEqualTo(folder.toString());
-    }
-
-    @Test
-    void theSettingsOfANodeUseRelativePaths() throws Exception {
-        Path folder = Files.createDirectory(directory.resolve("a,b\\c"));
-        Files.writeString(folder.resolve("cluster"), "nodes=3\nbase-port=9092\ncluster-id=x\n");
-
-        bash("extra=(); dir='" + folder + "'; write_settings 2 3");
-
-        assertThat(Files.readString(folder.resolve("node-2/server.properties")))
-                .contains("\nlog.dirs=data\n", "\ngroup.initial.rebalance.delay.ms=0\n")
-                .doesNotContain("a,b");
-    }
-
-    @Test
-    void usersOfASecureClusterHaveACertificateOfItsAuthority() throws Exception {
-        Files.writeString(directory.resolve("cluster"), "nodes=1\nbase-port=9092\ncluster-id=x\nsecure=yes\n");
-
-        bash("extra=(); dir='" + directory + "'; make_authority; cluster user alice --dir '" + directory
-                + "'; write_settings 1 1");
-
-        Properties client = new Properties();
-        try (Reader in = Files.newBufferedReader(directory.resolve("security/alice.properties"))) {
-            client.load(in);
-        }
-        KeyStore store = KeyStore.getInstance(
-                new File(client.getProperty("ssl.keystore.location")),
-                client.getProperty("ssl.keystore.password").toCharArray());
-        assertThat(store.getCertificateChain("alice")).hasSize(2);
-        assertThat(client).containsEntry("bootstrap.servers", "127.0.0.1:9092");
-        assertThat(Files.readString(directory.resolve("node-1/server.properties")))
-                .contains(
-                        "\nlisteners=SSL://127.0.0.1:9092,CONTROLLER://127.0.0.1:9093\n",
-                        "\nssl.client.auth=required\n");
-    }
-
-    @Test
-    void aForeignBrokerOnTheSamePortIsReported() throws Exception {
-        Files.createDirectory(directory.resolve("node-1"));
-
-        assertThat(bash("dir='" + directory + "'; port() { echo 9092; }; ready() { true; }; (launch 1) || true"))
-                .contains("another broker answers on port 9094");
-        assertThat(directory.resolve("node-1/pid")).doesNotExist();
-    }
-
-    private String settled(String path) throws Exception {
-        return bash("dir='" + path + "'; resolve_dir; echo \"$dir\"");
-    }
-
-    /** Runs commands with the functions of both scripts, and returns their output. $1 is the launcher. */
+    /** Runs commands with the functions of the launcher, and returns their output. $1 is the launcher. */
     private String bash(String commands) throws IOException, InterruptedException {
-        Process bash = new ProcessBuilder(
-                        "bash",
-                        "-c",
-                        ". \"$1\"; . \"$home/bin/cluster.bash\"; " + commands,
-                        "bash",
-                        LAUNCHER.toString())
+        Process bash = new ProcessBuilder("bash", "-c", ". \"$1\"; " + commands, "bash", LAUNCHER.toString())
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
                 .start();

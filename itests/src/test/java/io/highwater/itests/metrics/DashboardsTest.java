@@ -2,6 +2,8 @@ package io.highwater.itests.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.broker.cli.demo.DemoRun;
+import io.highwater.broker.cli.demo.DemoTraffic;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,8 +12,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -128,14 +128,11 @@ class DashboardsTest {
     }
 
     @Test
-    void theComposeFileHasTheSettingsAndTheTrafficOfTheDemo() throws IOException {
-        List<String> ofDemo = Pattern.compile("[a-z]+(\\.[a-z]+)+=\\d+|io\\.highwater\\S+")
-                .matcher(Files.readString(Path.of("../bin/demo.bash")))
-                .results()
-                .map(MatchResult::group)
-                .toList();
-
-        assertThat(Dashboards.FOLDER.resolve("compose.yaml")).content().contains(ofDemo);
+    void theComposeFileHasTheSettingsAndTheTrafficOfTheDemo() {
+        assertThat(Dashboards.FOLDER.resolve("compose.yaml"))
+                .content()
+                .contains(DemoRun.SETTINGS)
+                .contains(DemoTraffic.class.getName());
     }
 
     /** Patch releases of a Grafana have the same schema. */

@@ -75,7 +75,12 @@ final class CommandLine {
         addAccepted(
                 "cluster command",
                 find("(?m)(?:^ +highwater cluster|ID \\|) ([a-z]+)", cluster),
-                word -> launcher("cluster", word, "?"));
+                word -> launcher(
+                        "cluster",
+                        word,
+                        "?",
+                        "--dir",
+                        directory.resolve("no-cluster").toString()));
         addAccepted("cluster flag", find(FLAG, cluster), word -> launcher("cluster", "up", "?", word));
         if (commands.contains("demo")) {
             find("(?m)^  " + FLAG, launcher("demo", "--help")).forEach(flag -> lines.add("demo flag " + flag));
@@ -127,12 +132,9 @@ final class CommandLine {
     }
 
     private void addVariables() throws IOException {
-        for (String script : List.of("bin/highwater", "bin/cluster.bash")) {
-            find(
-                            "\\$\\{((?:HIGHWATER|JAVA)_\\w+)",
-                            Files.readString(build.home().resolve(script)))
-                    .forEach(name -> lines.add("variable " + name));
-        }
+        find("\\$\\{((?:HIGHWATER|JAVA)_\\w+)", Files.readString(build.home().resolve("bin/highwater")))
+                .forEach(name -> lines.add("variable " + name));
+        find("(HIGHWATER_\\w+)", launcher("cluster", "help")).forEach(name -> lines.add("variable " + name));
     }
 
     private void addApis() {
@@ -168,8 +170,9 @@ final class CommandLine {
         return output(build.main(List.of(arguments)));
     }
 
+    /** Up to 0.7, these commands were part of the launcher. */
     private String launcher(String... arguments) {
-        return output(build.launcher(List.of(arguments)));
+        return build.isCurrent() ? java(arguments) : output(build.launcher(List.of(arguments)));
     }
 
     private String output(ProcessBuilder command) {

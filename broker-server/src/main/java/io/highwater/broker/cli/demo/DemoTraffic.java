@@ -13,6 +13,9 @@ import org.apache.kafka.common.KafkaException;
 
 /** Runs the clients of the demo until this process or its parent ends. Scripts have the name of this class. */
 public final class DemoTraffic {
+    /** The line for which {@link DemoRun} waits. */
+    static final String WORKING = "All clients work.";
+
     private static final int LAG_PER_PARTITION = 75;
     private static final Duration HISTORY = Duration.ofMinutes(2);
     private static final Duration MAX_START = Duration.ofMinutes(2);
@@ -58,7 +61,7 @@ public final class DemoTraffic {
         if (!working.await(Duration.between(Instant.now(), deadline).toMillis(), TimeUnit.MILLISECONDS)) {
             throw new KafkaException(working.getCount() + " of them did nothing for " + MAX_START.toSeconds() + " s");
         }
-        System.out.println("All clients work."); // bin/demo.bash waits for this line
+        System.out.println(WORKING);
         while (owner.isAlive()) {
             Thread.sleep(PAUSE_MS);
         }

@@ -1,0 +1,141 @@
+package io.highwater.broker.cli.local;
+
+import io.highwater.broker.boot.Reason;
+import io.highwater.broker.boot.StartRefusedException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.lang.ProcessBuilder.Redirect;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.CertificateFactory;
+import java.util.List;
+import java.util.stream.Collectors;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocketFactory;
+import javax.net.ssl.TrustManagerFactory;
+import org.apache.kafka.common.Uuid;
+
+/** The certificate authority of a secure cluster. It runs keytool, because the JDK has no API to sign certificates. */
+public final class ClusterAuthority {
+    public static final String ADMIN = "admin";
+
+    private final ClusterFolder folder;
+
+    public ClusterAuthority(ClusterFolder folder) {
+        this.folder = folder;
+    }
+
+    /** Makes what is missing of the certificates of the authority, the nodes and the admin. */
+    void prepare() throws IOException {
+        if (!Files.exists(file("ca.pem"))) {
+            restrict(Files.createDirectories(folder.security()), "rwx------");
+            Files.writeString(file("password"), Uuid.randomUuid() + "\n");
+            keytool(
+                    "ca",
+                    "",
+                    "-genkeypair -keyalg EC -dname CN=highwater-cluster-ca -validity 3650 -ext bc:c -ext ku=keyCertSign");
+            Files.writeString(file("ca.pem"), keytool("ca", "", "-exportcert -rfc"));
+        }
+        if (!Files.exists(file("broker.pem"))) {
+            certify("broker");
+        }
+        if (!Files.exists(file(ADMIN + ".properties"))) {
+            addUser(ADMIN);
+        }
+    }
+
+    /** Makes a certificate, and the settings for clients. The name has no space. */
+    public void addUser(String name) throws IOException {
+        Path store = file(name + ".p12");
+        if (Files.exists(store)) {
+            throw new StartRefusedException("there is a certificate of " + name + " already: " + store);
+        }
+        certify(name);
+        Files.writeString(file(name + ".properties"), """
+            bootstrap.servers=%s
+            security.protocol=SSL
+            ssl.truststore.type=PEM
+            ssl.truststore.location=%s
+            ssl.keystore.type=PKCS12
+            ssl.keystore.location=%s
+            ssl.keystore.password=%s
+            """.formatted(
+                        folder.bootstrapServers(), escaped(file("ca.pem")), escaped(store), password()));
+    }
+
+    public void printUser(String name, PrintStream out) throws IOException {
+        Path settings = file(name + ".properties");
+        out.printf("%nClients connect as the user %s with these settings, which are also in%n%s:%n%n", name, settings);
+        Files.copy(settings, out);
+    }
+
+    /** Of all key stores. */
+    String password() throws IOException {
+        return Files.readString(file("password")).strip();
+    }
+
+    SSLSocketFactory trustingSockets() throws IOException {
+        try (InputStream pem = Files.newInputStream(file("ca.pem"))) {
+            KeyStore trusted = KeyStore.getInstance("PKCS12");
+            trusted.load(null, null);
+            trusted.setCertificateEntry(
+                    "ca", CertificateFactory.getInstance("X.509").generateCertificate(pem));
+            TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+            trust.init(trusted);
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(null, trust.getTrustManagers(), null);
+            return context.getSocketFactory();
+        } catch (GeneralSecurityException e) {
+            throw new StartRefusedException("cannot read " + file("ca.pem") + ": " + Reason.of(e), e);
+        }
+    }
+
+    /** On Windows, a file keeps the rights of its folder. */
+    static void restrict(Path path, String rights) throws IOException {
+        if (path.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+            Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(rights));
+        }
+    }
+
+    private void certify(String name) throws IOException {
+        keytool(name, "", "-genkeypair -keyalg EC -dname CN=" + name);
+        String request = keytool(name, "", "-certreq");
+        String certificate = keytool("ca", request, "-gencert -rfc -validity 3650 -ext san=dns:localhost,ip:127.0.0.1");
+        keytool(name, certificate + Files.readString(file("ca.pem")), "-importcert -noprompt");
+        Files.writeString(file(name + ".pem"), certificate);
+    }
+
+    /** The password is in an environment variable, because others can read command lines. */
+    private String keytool(String name, String input, String options) throws IOException {
+        ProcessBuilder tool = new ProcessBuilder(ToolRun.ofJdk("keytool"), "-J-XX:TieredStopAtLevel=1")
+                .directory(folder.security().toFile())
+                .redirectError(Redirect.appendTo(file("keytool.log").toFile()));
+        String store =
+                " -alias " + name + " -keystore " + name + ".p12 -storetype PKCS12 -storepass:env STORE_PASSWORD";
+        tool.command().addAll(List.of((options + store).split(" ", -1)));
+        tool.environment().put("STORE_PASSWORD", password());
+        ToolRun run = ToolRun.of(tool, input);
+        if (!run.succeeded()) {
+            throw new StartRefusedException("keytool has failed for " + name + " (see " + file("keytool.log") + "): "
+                    + run.output().strip());
+        }
+        return run.output();
+    }
+
+    /** Kafka's tools read settings as ISO 8859-1, with the backslash as an escape. */
+    private static String escaped(Path path) {
+        return path.toString()
+                .replace("\\", "\\\\")
+                .chars()
+                .mapToObj(each -> each < 0x80 ? Character.toString(each) : "\\u%04x".formatted(each))
+                .collect(Collectors.joining());
+    }
+
+    private Path file(String name) {
+        return folder.security().resolve(name);
+    }
+}

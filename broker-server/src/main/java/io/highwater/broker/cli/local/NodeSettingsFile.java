@@ -1,0 +1,85 @@
+package io.highwater.broker.cli.local;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Writes the first server.properties of a node. */
+final class NodeSettingsFile {
+    private static final int MAX_REPLICAS = 3;
+
+    private NodeSettingsFile() {}
+
+    /** The further lines come last, and so win. */
+    static void writeIfMissing(ClusterFolder folder, int id, List<String> further) throws IOException {
+        Path file = folder.node(id).resolve(ClusterFolder.SETTINGS);
+        if (Files.exists(file)) {
+            return;
+        }
+        StringBuilder text = new StringBuilder(usual(folder, id));
+        Files.createDirectories(folder.node(id));
+        if (folder.isSecure()) {
+            text.append(secure(new ClusterAuthority(folder).password()));
+            ClusterAuthority.restrict(Files.createFile(file), "rw-------");
+        }
+        further.forEach(line -> text.append(line).append('\n'));
+        Files.writeString(file, text);
+    }
+
+    private static String usual(ClusterFolder folder, int id) {
+        int replicas = Math.min(folder.nodes(), MAX_REPLICAS);
+        String voters = folder.ids().stream()
+                .map(voter -> voter + "@" + folder.controllerAddress(voter))
+                .collect(Collectors.joining(","));
+        return """
+            # Node %1$s of %2$s, written by highwater cluster up. You can edit this file; changes apply from the node's next start.
+            # Relative paths are relative to this folder, because highwater cluster starts the node here.
+            process.roles=broker,controller
+            node.id=%1$s
+            controller.quorum.voters=%3$s
+            controller.listener.names=CONTROLLER
+            listeners=%4$s://%5$s,CONTROLLER://%6$s
+            listener.security.protocol.map=%4$s:%4$s,CONTROLLER:%4$s
+            inter.broker.listener.name=%4$s
+            log.dirs=data
+            group.initial.rebalance.delay.ms=0
+            default.replication.factor=%7$s
+            min.insync.replicas=%8$s
+            offsets.topic.replication.factor=%7$s
+            transaction.state.log.replication.factor=%7$s
+            transaction.state.log.min.isr=%8$s
+            share.coordinator.state.topic.replication.factor=%7$s
+            share.coordinator.state.topic.min.isr=%8$s
+            highwater.cluster.id=%9$s
+            highwater.http.port=%10$s
+            """.formatted(
+                        id,
+                        folder.nodes(),
+                        voters,
+                        folder.isSecure() ? "SSL" : "PLAINTEXT",
+                        folder.address(id),
+                        folder.controllerAddress(id),
+                        replicas,
+                        replicas / 2 + 1,
+                        folder.clusterId(),
+                        folder.httpPort(id));
+    }
+
+    private static String secure(String password) {
+        return """
+
+            # Everybody needs a certificate of ../security/ca.pem. CN=alice is the user alice, who may do nothing until an ACL says so.
+            ssl.client.auth=required
+            ssl.truststore.type=PEM
+            ssl.truststore.location=../security/ca.pem
+            ssl.keystore.type=PKCS12
+            ssl.keystore.location=../security/broker.p12
+            ssl.keystore.password=%s
+            ssl.principal.mapping.rules=RULE:^CN=([^,]+)$/$1/,DEFAULT
+            authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
+            super.users=User:admin;User:broker
+            """.formatted(password);
+    }
+}
