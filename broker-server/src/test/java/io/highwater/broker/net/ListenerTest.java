@@ -1,6 +1,7 @@
 package io.highwater.broker.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import io.highwater.broker.api.Client;
@@ -13,6 +14,7 @@ import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.net.ConnectException;
 import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
 import java.util.ArrayList;
@@ -98,15 +100,19 @@ class ListenerTest {
 
     @Test
     void aPortInUseIsReportedWithItsListener() throws IOException {
-        try (java.net.ServerSocket taken = new java.net.ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Listener second = network.listener(NetworkFixture.SOCKETS, taken.getLocalPort());
+            String inUse = catchThrowable(
+                            () -> new ServerSocket(taken.getLocalPort(), 1, taken.getInetAddress()).close())
+                    .getMessage(); // in the language of the system
 
             Future<Integer> started = second.start();
 
             await().until(started::isComplete);
             assertThat(started.cause())
                     .isInstanceOf(IOException.class)
-                    .hasMessage("listener PLAINTEXT 127.0.0.1:" + taken.getLocalPort() + ": address already in use");
+                    .message()
+                    .isEqualToIgnoringCase("listener PLAINTEXT 127.0.0.1:" + taken.getLocalPort() + ": " + inUse);
         }
     }
 

@@ -32,6 +32,8 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class PartitionTest {
@@ -57,6 +59,7 @@ class PartitionTest {
      * A pipe in the place of a file that is written last keeps the log from being closed until somebody reads from it.
      */
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs mkfifo")
     void aRequestDoesNotWaitForALogThatIsBeingClosed() throws Exception {
         Partition partition = room.alone();
         assertThat(partition

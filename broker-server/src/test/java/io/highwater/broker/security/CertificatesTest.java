@@ -32,6 +32,7 @@ import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -188,7 +189,9 @@ class CertificatesTest {
             file.setLength((16 << 20) + 1);
         }
 
-        for (Path file : List.of(endless, Path.of("/dev/null"), directory)) {
+        Path empty = OS.WINDOWS.isCurrentOs() ? Files.createFile(directory.resolve("empty")) : Path.of("/dev/null");
+
+        for (Path file : List.of(endless, empty, directory)) {
             assertThat(certificates.check(config(file)))
                     .failsWithin(Duration.ofSeconds(10))
                     .withThrowableThat()

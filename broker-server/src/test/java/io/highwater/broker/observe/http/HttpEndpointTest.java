@@ -2,6 +2,7 @@ package io.highwater.broker.observe.http;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.highwater.broker.limits.memory.MemoryBudget;
 import io.highwater.broker.metrics.Metrics;
@@ -13,6 +14,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -171,16 +173,21 @@ class HttpEndpointTest {
     }
 
     @Test
-    void aTakenPortIsNamedInOneSentence() {
-        Future<Integer> second = new HttpEndpoint(
-                        vertx, metrics, notReady::get, HttpSecurity.NONE, null, List.of(), MemoryBudget.ofProcess())
-                .start(vertx.getOrCreateContext(), "0.0.0.0", port);
+    void aTakenPortIsNamedInOneSentence() throws Exception {
+        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            Future<Integer> second = new HttpEndpoint(
+                            vertx, metrics, notReady::get, HttpSecurity.NONE, null, List.of(), MemoryBudget.ofProcess())
+                    .start(vertx.getOrCreateContext(), "127.0.0.1", taken.getLocalPort());
 
-        assertThat(second.toCompletionStage().toCompletableFuture())
-                .failsWithin(10, TimeUnit.SECONDS)
-                .withThrowableThat()
-                .withMessageContaining("highwater.http.port: cannot listen on 0.0.0.0:" + port)
-                .withMessageContaining("already in use");
+            String inUse = catchThrowable(
+                            () -> new ServerSocket(taken.getLocalPort(), 1, taken.getInetAddress()).close())
+                    .getMessage(); // in the system's language
+            assertThat(second.toCompletionStage().toCompletableFuture())
+                    .failsWithin(10, TimeUnit.SECONDS)
+                    .withThrowableThat()
+                    .withMessageContaining("highwater.http.port: cannot listen on 127.0.0.1:" + taken.getLocalPort())
+                    .withMessageContaining(inUse);
+        }
     }
 
     private HttpResponse<String> get(String path) throws IOException, InterruptedException {
