@@ -20,6 +20,7 @@ need() {
         if ! PATH=$PATH:/usr/sbin has "$program"; then
             case $program in
                 gpg) packages+=(gnupg) ;;
+                wine) packages+=(wine wine64) ;;
                 ip) packages+=(iproute2) ;;
                 kadmin.local) packages+=(krb5-kdc krb5-admin-server) ;;
                 *) packages+=("$program") ;;
@@ -104,6 +105,15 @@ install_java_25() {
     fi
 }
 
+# Version 17, because 21 calls a function that Wine 8 lacks.
+install_windows_jdk() {
+    local PATH=$PATH
+    if [ -z "${WINDOWS_JDK:-}" ]; then
+        from_conda_forge windows --platform win-64 --no-deps openjdk=17
+        export WINDOWS_JDK=$scratch/windows/Library/lib/jvm
+    fi
+}
+
 # An installation of the registry would also start it as a service.
 install_registry_and_helm() {
     if ! has docker-registry; then
@@ -162,6 +172,7 @@ install_for() { # STAGE
             ;;
         upgrade | takeover | measure) need kcat openssl ;;
         foreign) need kcat jq curl npm; install_java_25 ;;
+        windows) need wine kcat; install_windows_jdk ;;
         java-25) install_java_25 ;;
         all-samples) install_for release; install_gradle ;;
         all-packages)

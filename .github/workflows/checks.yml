@@ -29,6 +29,29 @@ jobs:
           cache: maven
       - run: .ci/run verify
 
+  # The README's two commands on the systems of developers.
+  desktop:
+    runs-on: ${{ matrix.system }}
+    timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - {system: windows-2025, suffix: .cmd}
+          - {system: macos-15, suffix: ""}
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 21
+          cache: maven
+      - run: ./bin/highwater${{ matrix.suffix }} cluster up 3
+      - run: ./bin/highwater${{ matrix.suffix }} cluster down
+      - run: ./mvnw${{ matrix.suffix }} -B -ntp verify
+
   # These take programs from Debian, and some make namespaces and mounts as root.
   stage:
     runs-on: ubuntu-24.04
