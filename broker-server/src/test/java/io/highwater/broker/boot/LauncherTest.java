@@ -76,6 +76,28 @@ class LauncherTest {
         assertThat(bash(TRAINING + "use_archive")).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "echo new > netty-4.jar",
+                "echo longer > netty-4.jar; touch -t 202601010000 *",
+                "echo new > storage-1.jar; touch -t 202601010000 *",
+                "mv netty-4.jar netty-5.jar",
+                "rm netty-4.jar",
+                "cp -p netty-4.jar added.jar"
+            })
+    void aChangedJarGetsANewClassArchive(String change) throws Exception {
+        bash("mkdir lib; echo old | tee lib/{broker-server-1,storage-1,netty-4}.jar; touch -t 202601010000 lib/*");
+        bash(TRAINING + "use_archive");
+        assertThat(bash("mkdir copy; cp -pR lib classes-* copy; cd copy; " + TRAINING + "use_archive"))
+                .isEmpty();
+
+        bash("cd lib; " + change);
+
+        assertThat(bash(TRAINING + "use_archive")).contains("making");
+        assertThat(bash("ls *.jsa")).hasLineCount(1);
+    }
+
     @Test
     void aDamagedClassArchiveThatCannotBeMadeAgainIsNotUsed() throws Exception {
         bash(TRAINING + "use_archive; printf cla > \"$(archive_path)\"");
@@ -148,6 +170,8 @@ class LauncherTest {
         "25, KAFKA_OPTS=-XX:MaxRAMFraction=2, true",
         "25, JAVA_TOOL_OPTIONS=-XX:-UseBiasedLocking, true",
         "25, KAFKA_OPTS=-XX:MaxRAMPercentage=50, false",
+        "25, KAFKA_OPTS=-XX:-G1UsePreventiveGC, true",
+        "25, KAFKA_OPTS=-Xnoagent, true",
         "25, KAFKA_OPTS=-XX:+Typo, false",
         "17, KAFKA_OPTS=-XX:MaxRAMFraction=2, false"
     })
@@ -156,6 +180,41 @@ class LauncherTest {
 
         assertThat(output.contains("no longer has")).isEqualTo(isIgnored);
         assertThat(output.contains("-XX:+IgnoreUnrecognizedVMOptions")).isEqualTo(isIgnored);
+    }
+
+    /** With the Java of this test, so it proves most on Java 25. */
+    @ParameterizedTest
+    @ValueSource(strings = {"KAFKA_OPTS", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"})
+    void eachKindOfRemovedOptionIsNamedAndTheJvmStarts(String variable) throws Exception {
+        String options = "export " + variable + "='-Djava.security.manager=allow -XX:-UseBiasedLocking -XX:OldSize=8m"
+                + " -Xfuture -Xlog:biasedlocking --add-modules=jdk.random,java.sql,jdk.incubator.foreign"
+                + " --illegal-access=permit -Xverify:none'; java='" + System.getProperty("java.home") + "/bin/java'; ";
+
+        String output = bash(options + "given=$(user_options start);" + " forgive_removed_options 25 \"$(expanded \"$"
+                + variable + "\")\"; \"$java\" $given -version");
+
+        assertThat(output)
+                .contains(
+                        "manager=allow is ignored",
+                        "no longer has -XX:-UseBiasedLocking -XX:OldSize=8m -Xfuture:",
+                        "biasedlocking is ignored",
+                        "jdk.random is ignored",
+                        "jdk.incubator.foreign is ignored");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "25, =allow, manager=disallow",
+        "25, '', asks for a security manager",
+        "25, =default, asks for a security manager",
+        "24, =my.Manager, asks for a security manager",
+        "21, =default, @options]"
+    })
+    void aSecurityManagerIsNeverLeftOutInSilence(int java, String value, String printed) throws Exception {
+        Files.writeString(directory.resolve("options"), "-Djava.security.manager" + value);
+
+        assertThat(bash(asJava(java) + "KAFKA_OPTS=@options; (flags start; echo \"[${jvm[*]}]\") || true"))
+                .contains(printed);
     }
 
     private static String asJava(int version) {
