@@ -14,6 +14,10 @@
 
   <dependencies>
     <dependency>
+      <groupId>io.highwater</groupId>
+      <artifactId>storage</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.yammer.metrics</groupId>
       <artifactId>metrics-core</artifactId>
     </dependency>

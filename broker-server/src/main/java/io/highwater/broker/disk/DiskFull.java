@@ -1,6 +1,6 @@
 package io.highwater.broker.disk;
 
-import java.util.List;
+import io.highwater.storage.system.SystemError;
 
 /** Distinguishes a full disk from a broken one. An administrator can free space while the broker runs. */
 public final class DiskFull {
@@ -8,6 +8,6 @@ public final class DiskFull {
 
     /** Whether a full disk caused this exception. */
     public static boolean causes(Throwable cause) {
-        return DiskErrors.says(cause, List.of("no space left", "quota exceeded", "disk full"));
+        return SystemError.DISK_FULL.causes(cause);
     }
 }

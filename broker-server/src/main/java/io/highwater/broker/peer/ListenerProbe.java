@@ -1,6 +1,7 @@
 package io.highwater.broker.peer;
 
 import io.highwater.replication.health.FencingEffect.Outcome;
+import io.highwater.storage.system.SystemError;
 import io.netty.channel.socket.DuplexChannel;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -9,8 +10,6 @@ import io.vertx.core.internal.net.NetSocketInternal;
 import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetClientOptions;
 import io.vertx.core.net.NetSocket;
-import java.net.ConnectException;
-import java.util.Locale;
 
 /**
  * Checks whether a process listens at an address: connects and closes the connection without sending anything. Any
@@ -63,13 +62,9 @@ public final class ListenerProbe implements AutoCloseable {
         return frozen.future();
     }
 
-    /**
-     * Java has the same exception for a refused connection and for an unreachable network. Only the message differs.
-     * If the system's message is not in English, a refusal is not recognized.
-     */
+    /** Only a refusal shows that no process listens. */
     static Outcome outcome(Throwable failure) {
-        String message = String.valueOf(failure.getMessage()).toLowerCase(Locale.ROOT);
-        return failure instanceof ConnectException && message.contains("refused") ? Outcome.REFUSED : Outcome.UNCLEAR;
+        return SystemError.CONNECTION_REFUSED.causes(failure) ? Outcome.REFUSED : Outcome.UNCLEAR;
     }
 
     @Override

@@ -1,12 +1,11 @@
 package io.highwater.controlplane.quorum;
 
 import io.highwater.controlplane.Hosts;
+import io.highwater.storage.system.SystemError;
 import java.io.IOException;
-import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.List;
-import java.util.Locale;
 import java.util.OptionalInt;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Node;
@@ -175,18 +174,12 @@ final class EarlyElection implements AutoCloseable {
         }
     }
 
-    /**
-     * Java throws the same exception for a refused connection and an unreachable network. Only the system's message
-     * differs. If it is not in English, a refusal is not recognized.
-     */
     private static boolean refuses(Node peer) {
         try (Socket socket = new Socket()) {
             socket.connect(new InetSocketAddress(peer.host(), peer.port()), CONNECT_TIMEOUT_MS);
             return false;
-        } catch (ConnectException refused) {
-            return String.valueOf(refused.getMessage()).toLowerCase(Locale.ROOT).contains("refused");
-        } catch (IOException unclear) {
-            return false;
+        } catch (IOException e) {
+            return SystemError.CONNECTION_REFUSED.causes(e);
         }
     }
 

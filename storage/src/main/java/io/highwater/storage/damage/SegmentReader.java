@@ -1,5 +1,6 @@
 package io.highwater.storage.damage;
 
+import io.highwater.storage.system.SystemError;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -109,7 +110,7 @@ public final class SegmentReader {
                     return;
                 }
             } catch (IOException e) {
-                if (!"Input/output error".equals(e.getMessage())) {
+                if (!SystemError.INPUT_OUTPUT.causes(e)) {
                     throw e;
                 }
                 if (step == SegmentBytes.BLOCK_BYTES) {

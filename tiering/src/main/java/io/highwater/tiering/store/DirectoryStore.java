@@ -24,7 +24,6 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -40,10 +39,6 @@ final class DirectoryStore implements ObjectStore {
 
     /** The JDK copies each write into direct memory, which its thread keeps. */
     private static final int MAX_WRITE_BYTES = 256 << 10;
-
-    /** What a network file system says while its server is away. Java has no error numbers. */
-    private static final Pattern TRANSIENT = Pattern.compile(
-            "Input/output error|Stale .*file handle|timed out|temporarily unavailable|Host is down|not connected");
 
     private final DirectoryRoot root;
     private final ClusterHistory history;
@@ -168,11 +163,6 @@ final class DirectoryStore implements ObjectStore {
             }
         });
         return null;
-    }
-
-    @Override
-    public boolean isTransient(IOException failure) {
-        return TRANSIENT.matcher(String.valueOf(failure.getCause())).find();
     }
 
     @Override

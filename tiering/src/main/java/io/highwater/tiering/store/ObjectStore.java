@@ -68,7 +68,7 @@ public interface ObjectStore extends Closeable {
         return null;
     }
 
-    /** Whether a call that has failed like this may succeed later, without anybody's help. */
+    /** Whether a call that has failed like this may succeed later, without anybody's help, by the store's own error. */
     default boolean isTransient(IOException failure) {
         return false;
     }

@@ -3,6 +3,7 @@ package io.highwater.tiering.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.highwater.storage.system.SystemError;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -94,7 +95,8 @@ class S3StoreTest extends StoreContract {
         try {
             assertThatThrownBy(() -> storage.deleteLogSegmentData(segment.metadata))
                     .isExactlyInstanceOf(RemoteStorageException.class)
-                    .hasMessageContainingAll(server.endpoint().toString(), "Connection refused");
+                    .hasMessageContaining(server.endpoint().toString())
+                    .matches(SystemError.CONNECTION_REFUSED::causes);
         } finally {
             server.start();
         }

@@ -364,7 +364,7 @@ public final class BackupStore implements AutoCloseable {
         try {
             objects.put(key, content, length);
         } catch (IOException refusal) {
-            if (objects.isTransient(refusal) || !holds(key, content.get(), length)) {
+            if (StoreCalls.isTransient(objects, refusal) || !holds(key, content.get(), length)) {
                 throw refusal;
             }
         }
@@ -382,7 +382,7 @@ public final class BackupStore implements AutoCloseable {
             }
             return true;
         } catch (IOException e) {
-            if (objects.isTransient(e)) {
+            if (StoreCalls.isTransient(objects, e)) {
                 throw e;
             }
             return false; // the refusal says more

@@ -2,6 +2,7 @@ package io.highwater.broker.backup.store;
 
 import io.highwater.broker.thread.Threads;
 import io.highwater.broker.time.Clock;
+import io.highwater.storage.system.SystemError;
 import io.highwater.tiering.store.ObjectStore;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -107,7 +108,7 @@ public final class StoreCalls {
                         if (!(e.getCause() instanceof IOException failure)) {
                             throw new IOException("cannot use " + objects.locationOf(key) + ": " + e.getCause(), e);
                         }
-                        if (!objects.isTransient(failure) || pool.isShutdown()) {
+                        if (!isTransient(objects, failure) || pool.isShutdown()) {
                             throw failure;
                         }
                         Thread.sleep(Math.min(PAUSES.backoff(failures), timeLeftAfter(failure)));
@@ -162,5 +163,12 @@ public final class StoreCalls {
                 aside(() -> result.cancel(true));
             }
         }
+    }
+
+    /** The stores cannot judge errors of the system, because Kafka loads them without the module {@code storage}. */
+    static boolean isTransient(ObjectStore objects, IOException failure) {
+        return objects.isTransient(failure)
+                || SystemError.FILE_SERVER_AWAY.causes(failure.getCause())
+                || SystemError.INPUT_OUTPUT.causes(failure.getCause());
     }
 }
