@@ -1,5 +1,6 @@
 package io.highwater.testkit;
 
+import io.highwater.storage.system.FileRules;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
@@ -42,7 +43,7 @@ final class CompilerDirective {
                                 new String[] {String[].class.getName()});
                 return String.valueOf(said).contains("added");
             } finally {
-                Files.delete(file);
+                FileRules.deleteIfExists(file);
             }
         } catch (IOException | JMException | JMRuntimeException e) {
             LoggerFactory.getLogger(CompilerDirective.class).debug("this JVM takes no compiler directive", e);

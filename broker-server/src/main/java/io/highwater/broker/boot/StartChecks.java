@@ -8,8 +8,10 @@ import io.highwater.controlplane.format.InitialVoters;
 import io.highwater.controlplane.format.NodeFormat;
 import io.highwater.storage.codec.Codecs;
 import io.highwater.storage.dir.DirectoryRefusedException;
+import io.highwater.storage.dir.FileTree;
 import io.highwater.storage.dir.LogDirectory;
 import io.highwater.storage.segment.FileSystemProbe;
+import io.highwater.storage.system.SystemError;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -24,7 +26,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /** Finds what would stop a start, with the start's own code. Leaves the node's directories as they are. */
@@ -87,6 +88,7 @@ public final class StartChecks {
      * @throws StartRefusedException with the first problem
      */
     static List<String> requireDirectories(BrokerConfig config, NodeSettings settings) {
+        SystemError.load();
         List<String> limits = new ArrayList<>();
         List<String> findings = ofDirectories(config, settings, false, null, limits);
         if (!findings.isEmpty()) {
@@ -161,7 +163,7 @@ public final class StartChecks {
             Broker.format(moved, InitialVoters.joining());
             return Broker.dryRun(moved);
         } finally {
-            Utils.delete(scratch.toFile());
+            FileTree.delete(scratch);
         }
     }
 

@@ -1,6 +1,8 @@
 package io.highwater.broker.cli;
 
+import java.io.File;
 import java.lang.reflect.Proxy;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -13,6 +15,10 @@ final class StopSignals {
     static final int FORCED_EXIT_CODE = 130;
 
     private static final String HANG_UP = "HUP";
+
+    /** Windows has no SIGHUP, and reports a closing terminal as SIGTERM. */
+    private static final List<String> NAMES =
+            File.separatorChar == '/' ? List.of("INT", "TERM", HANG_UP) : List.of("INT", "TERM");
 
     private StopSignals() {}
 
@@ -28,7 +34,7 @@ final class StopSignals {
         try {
             Class<?> signal = Class.forName("sun.misc.Signal");
             Class<?> handler = Class.forName("sun.misc.SignalHandler");
-            for (String name : new String[] {"INT", "TERM", HANG_UP}) {
+            for (String name : NAMES) {
                 Object onSignal = Proxy.newProxyInstance(
                         StopSignals.class.getClassLoader(), new Class<?>[] {handler}, (proxy, method, arguments) -> {
                             if (method.getName().equals("handle")) {

@@ -3,15 +3,13 @@ package io.highwater.broker.cli;
 import io.highwater.broker.boot.Broker;
 import io.highwater.broker.boot.StopRequest;
 import io.highwater.broker.config.BrokerConfig;
-import java.io.IOException;
+import io.highwater.storage.dir.FileTree;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -37,7 +35,7 @@ final class TrainCommand implements Command {
                 broker.stop();
             }
         } finally {
-            delete(directory);
+            FileTree.delete(directory);
         }
     }
 
@@ -66,14 +64,6 @@ final class TrainCommand implements Command {
             }
             consumer.commitSync();
             return read;
-        }
-    }
-
-    private static void delete(Path directory) throws IOException {
-        try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
         }
     }
 }

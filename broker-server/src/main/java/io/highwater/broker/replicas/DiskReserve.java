@@ -3,6 +3,7 @@ package io.highwater.broker.replicas;
 import io.highwater.storage.dir.AsideFiles;
 import io.highwater.storage.dir.DiskContents;
 import io.highwater.storage.dir.DiskSpace;
+import io.highwater.storage.system.FileRules;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -92,7 +93,7 @@ public final class DiskReserve {
     /** Deletes the file of a killed process and what is kept aside, so that there is space for this start on a full disk. */
     public static void releaseLeftover(Path directory) {
         try {
-            Files.deleteIfExists(directory.resolve(FILE_NAME));
+            FileRules.deleteIfExists(directory.resolve(FILE_NAME));
         } catch (IOException e) {
             LOG.warn("cannot free the reserved space in {}: {}", directory, e.toString());
         }
@@ -140,7 +141,7 @@ public final class DiskReserve {
         looksWhileFull.set(0);
         givenUp = true;
         try {
-            Files.deleteIfExists(file);
+            FileRules.deleteIfExists(file);
         } catch (IOException e) {
             LOG.warn("cannot free the reserved space in {}: {}", directory, e.toString());
         }
@@ -190,7 +191,7 @@ public final class DiskReserve {
 
     /** Deletes the file at a clean shutdown, because Kafka does not know it. */
     synchronized void end() throws IOException {
-        Files.deleteIfExists(file);
+        FileRules.deleteIfExists(file);
     }
 
     private void hold() throws IOException {

@@ -1,6 +1,7 @@
 package io.highwater.broker.replicas;
 
 import io.highwater.storage.dir.DurableFiles;
+import io.highwater.storage.system.FileRules;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +25,7 @@ final class IncompleteCopy {
     }
 
     static void unmark(Path replica) throws IOException {
-        if (Files.deleteIfExists(replica.resolve(FILE_NAME))) {
+        if (FileRules.deleteIfExists(replica.resolve(FILE_NAME))) {
             DurableFiles.syncDirectory(replica);
         }
     }

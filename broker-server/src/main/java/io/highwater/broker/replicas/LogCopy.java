@@ -5,6 +5,7 @@ import io.highwater.storage.log.SharedLog;
 import io.highwater.storage.segment.SegmentFiles;
 import io.highwater.storage.segment.SegmentLease;
 import io.highwater.storage.segment.SegmentVersion;
+import io.highwater.storage.system.FileRules;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -85,7 +86,7 @@ final class LogCopy {
         }
         for (String present : names(to)) {
             if (!unchanged.contains(present)) {
-                Files.delete(to.resolve(present));
+                FileRules.deleteIfExists(to.resolve(present));
             }
         }
         wanted.removeAll(unchanged);
@@ -114,7 +115,7 @@ final class LogCopy {
             for (long done = 0; done < sizeBytes; ) {
                 long allowed = pace.allow(sizeBytes - done);
                 if (allowed == 0) {
-                    Files.delete(target);
+                    FileRules.deleteIfExists(target);
                     return false;
                 }
                 long more = source.transferTo(done, allowed, out);

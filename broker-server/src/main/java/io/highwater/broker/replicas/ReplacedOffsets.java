@@ -2,6 +2,7 @@ package io.highwater.broker.replicas;
 
 import io.highwater.storage.damage.LogReach;
 import io.highwater.storage.dir.DurableFiles;
+import io.highwater.storage.system.FileRules;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -42,7 +43,7 @@ record ReplacedOffsets(ClosedLog closed, LogReach reach) {
     }
 
     static void delete(Path log) throws IOException {
-        Files.deleteIfExists(log.resolve(FILE_NAME));
+        FileRules.deleteIfExists(log.resolve(FILE_NAME));
     }
 
     void write(Path log) throws IOException {

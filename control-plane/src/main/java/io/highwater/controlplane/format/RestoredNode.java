@@ -7,6 +7,7 @@ import io.highwater.controlplane.NodeSettings;
 import io.highwater.controlplane.SteadyTime;
 import io.highwater.controlplane.quorum.QuorumStateFile;
 import io.highwater.controlplane.quorum.StaticConfig;
+import io.highwater.storage.system.FileRules;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -114,7 +115,7 @@ public final class RestoredNode {
             ImageRecords.read(records, new RestoredRecords(cluster, record -> snapshot.append(List.of(record))));
             long unusedSize = snapshot.freeze();
         }
-        Files.delete(formatted.path());
+        FileRules.deleteIfExists(formatted.path());
         new QuorumStateFile(log).writeElectionState(ElectionState.withUnknownLeader(QUORUM_EPOCH, fixed), version);
     }
 

@@ -1,5 +1,6 @@
 package io.highwater.controlplane.quorum;
 
+import io.highwater.storage.dir.FileTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,7 +42,7 @@ final class LogBeforeTruncation {
                     end.offset() - 1,
                     copy);
             for (Path old : newestFirst(folder).stream().skip(MAX_COPIES).toList()) {
-                Utils.delete(old.toFile());
+                FileTree.delete(old);
             }
         } catch (IOException failed) {
             LOG.warn("cannot keep a copy of the metadata log in {}: {}", folder, failed.toString());
@@ -49,7 +50,7 @@ final class LogBeforeTruncation {
     }
 
     private static void copyFiles(Path from, Path to) throws IOException {
-        Utils.delete(to.toFile());
+        FileTree.delete(to);
         Files.createDirectories(to);
         try {
             for (Path file : newestFirst(from)) {
@@ -61,7 +62,7 @@ final class LogBeforeTruncation {
             }
             Utils.flushDir(to);
         } catch (IOException failed) {
-            Utils.delete(to.toFile()); // it may have filled the disk
+            FileTree.delete(to); // it may have filled the disk
             throw failed;
         }
     }

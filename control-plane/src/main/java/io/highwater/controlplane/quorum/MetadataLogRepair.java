@@ -5,6 +5,7 @@ import io.highwater.controlplane.ControlPlaneException.Reason;
 import io.highwater.controlplane.NodeSettings;
 import io.highwater.controlplane.PeerAddresses;
 import io.highwater.controlplane.quorum.QuorumInquiry.Leader;
+import io.highwater.storage.system.FileRules;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -158,7 +159,7 @@ public final class MetadataLogRepair {
             for (int number = 2; Files.exists(kept); number++) { // an earlier repair's file may have more records
                 kept = aside.resolve(file.getFileName() + "." + number);
             }
-            Files.move(file, kept);
+            FileRules.rename(file, kept);
         }
         Utils.flushDir(aside);
         Utils.flushDir(directory);
@@ -189,7 +190,7 @@ public final class MetadataLogRepair {
         Path file = directory.resolve(name);
         if (Files.exists(file) && !isRight.test(Files.readAllLines(file, StandardCharsets.ISO_8859_1))) {
             LOG.info("{} does not match the metadata log, and is written again", file);
-            Files.delete(file);
+            FileRules.deleteIfExists(file);
         }
     }
 }

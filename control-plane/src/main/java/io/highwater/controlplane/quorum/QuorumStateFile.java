@@ -1,5 +1,7 @@
 package io.highwater.controlplane.quorum;
 
+import io.highwater.storage.dir.DurableFiles;
+import io.highwater.storage.system.FileRules;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -12,7 +14,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
-import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.raft.ElectionState;
 import org.apache.kafka.raft.FileQuorumStateStore;
 import org.apache.kafka.raft.QuorumStateStore;
@@ -80,7 +81,8 @@ public final class QuorumStateFile implements QuorumStateStore {
                 }
                 channel.force(true);
             }
-            Utils.atomicMoveWithFallback(next, file);
+            FileRules.rename(next, file);
+            DurableFiles.syncName(file);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot write " + file, e);
         }
@@ -108,8 +110,8 @@ public final class QuorumStateFile implements QuorumStateStore {
     @Override
     public void clear() {
         try {
-            Files.deleteIfExists(file);
-            Files.deleteIfExists(next());
+            FileRules.deleteIfExists(file);
+            FileRules.deleteIfExists(next());
         } catch (IOException e) {
             throw new UncheckedIOException("cannot delete " + file, e);
         }

@@ -1,5 +1,6 @@
 package io.highwater.controlplane.quorum;
 
+import io.highwater.storage.dir.FileTree;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -35,7 +36,7 @@ record StoredFiles(Map<String, ByteBuffer> byName) {
     /** Makes them the only content of this directory. */
     void replace(Path directory) {
         try {
-            Utils.delete(directory.toFile());
+            FileTree.delete(directory);
             Files.createDirectories(directory);
             for (var file : byName.entrySet()) {
                 Files.write(directory.resolve(file.getKey()), Utils.toArray(file.getValue()));

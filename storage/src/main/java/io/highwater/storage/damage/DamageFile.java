@@ -2,8 +2,8 @@ package io.highwater.storage.damage;
 
 import io.highwater.storage.dir.CheckpointFormat;
 import io.highwater.storage.dir.DurableFiles;
+import io.highwater.storage.system.FileRules;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,7 +54,7 @@ record DamageFile(List<Damage> found, long gapsBelow, List<TxnIndexChecksum> txn
         txnIndexes.forEach(index -> lines.add("txnindex " + index.format()));
         if (!lines.isEmpty()) {
             DurableFiles.replace(file, CheckpointFormat.format(lines, StringBuilder::append));
-        } else if (Files.deleteIfExists(file)) {
+        } else if (FileRules.deleteIfExists(file)) {
             DurableFiles.syncDirectory(file.resolveSibling("."));
         }
     }

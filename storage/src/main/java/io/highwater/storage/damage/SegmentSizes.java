@@ -3,6 +3,7 @@ package io.highwater.storage.damage;
 import io.highwater.storage.dir.CheckpointFormat;
 import io.highwater.storage.dir.DurableFiles;
 import io.highwater.storage.segment.SegmentFiles;
+import io.highwater.storage.system.FileRules;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -77,7 +78,7 @@ public final class SegmentSizes {
         sizes.subMap(first, true, last, true).clear();
         checksum = NONE;
         if (mayExist) {
-            Files.deleteIfExists(directory.resolve(FILE_NAME));
+            FileRules.deleteIfExists(directory.resolve(FILE_NAME));
             DurableFiles.syncDirectory(directory);
             mayExist = false;
         }

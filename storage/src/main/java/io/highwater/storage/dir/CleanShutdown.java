@@ -1,5 +1,6 @@
 package io.highwater.storage.dir;
 
+import io.highwater.storage.system.FileRules;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -26,7 +27,7 @@ public record CleanShutdown(long brokerEpoch) {
     static @Nullable CleanShutdown take(Path directory) throws IOException {
         CleanShutdown found = read(directory);
         if (found != null) {
-            Files.delete(directory.resolve(FILE_NAME));
+            FileRules.deleteIfExists(directory.resolve(FILE_NAME));
             DurableFiles.syncDirectory(directory);
         }
         return found;

@@ -1,6 +1,7 @@
 package io.highwater.storage.dir;
 
 import io.highwater.storage.dir.DirectoryRefusedException.Reason;
+import io.highwater.storage.system.FileRules;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -79,7 +80,7 @@ final class DirectoryLock implements AutoCloseable {
     @Override
     public void close() throws IOException {
         if (channel.isOpen()) {
-            Files.deleteIfExists(file);
+            FileRules.deleteIfExists(file);
             channel.close();
         }
     }

@@ -1,5 +1,6 @@
 package io.highwater.storage.dir;
 
+import io.highwater.storage.system.FileRules;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
@@ -22,7 +23,7 @@ public final class FileTree {
         Files.walkFileTree(path, new SimpleFileVisitor<>() {
             @Override
             public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-                Files.deleteIfExists(file);
+                FileRules.deleteIfExists(file);
                 return FileVisitResult.CONTINUE;
             }
 
@@ -39,7 +40,7 @@ public final class FileTree {
                 if (e != null) {
                     throw e;
                 }
-                Files.deleteIfExists(directory);
+                FileRules.deleteIfExists(directory);
                 return FileVisitResult.CONTINUE;
             }
         });

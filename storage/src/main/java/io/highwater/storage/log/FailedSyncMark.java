@@ -1,5 +1,6 @@
 package io.highwater.storage.log;
 
+import io.highwater.storage.system.FileRules;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,6 +34,6 @@ final class FailedSyncMark {
     }
 
     static void clear(Path directory) throws IOException {
-        Files.deleteIfExists(directory.resolve(FILE_NAME));
+        FileRules.deleteIfExists(directory.resolve(FILE_NAME));
     }
 }

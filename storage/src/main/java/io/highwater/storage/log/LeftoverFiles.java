@@ -135,7 +135,7 @@ final class LeftoverFiles {
             long base = SegmentFiles.baseOffset(name);
             if (base >= 0 && !bases.contains(base) && kinds.stream().anyMatch(name::endsWith)) {
                 log.warn("{}: deleting {}, whose segment is missing", directory, name);
-                Files.deleteIfExists(directory.resolve(name));
+                FileRules.deleteIfExists(directory.resolve(name));
             }
         }
     }
@@ -177,7 +177,7 @@ final class LeftoverFiles {
 
     private static void delete(Path directory, String name, Look look) throws IOException {
         look.beforeDeletion(name);
-        if (Files.deleteIfExists(directory.resolve(name))) {
+        if (FileRules.deleteIfExists(directory.resolve(name))) {
             log.info("{}: deleting {}, which an interrupted deletion, compaction or split has left", directory, name);
         }
     }

@@ -4,8 +4,9 @@ import io.highwater.storage.segment.OpenSegments;
 import io.highwater.storage.segment.Segment;
 import io.highwater.storage.segment.SegmentConfig;
 import io.highwater.storage.segment.SegmentFactory;
+import io.highwater.storage.system.FileRules;
+import io.highwater.storage.system.SystemError;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,8 +70,15 @@ final class LogFiles {
 
     private static void deleteNow(List<Path> files) throws IOException {
         for (Path file : files) {
-            if (Files.deleteIfExists(file)) {
-                log.debug("Deleted {}", file);
+            try {
+                if (FileRules.deleteIfExists(file)) {
+                    log.debug("Deleted {}", file);
+                }
+            } catch (IOException e) {
+                if (!SystemError.FILE_IN_USE.causes(e)) {
+                    throw e;
+                }
+                log.warn("{} is in use by another program, and stays until the next start", file);
             }
         }
     }

@@ -10,8 +10,8 @@ import io.highwater.storage.segment.OverflowedSegmentException;
 import io.highwater.storage.segment.Segment;
 import io.highwater.storage.segment.SegmentFiles;
 import io.highwater.storage.segment.SegmentRecovery;
+import io.highwater.storage.system.FileRules;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -445,7 +445,7 @@ final class LogLoader {
             damage.beforeShrinking(segment.baseOffset());
             Path snapshot = producers.detachSnapshot(segment.baseOffset());
             if (snapshot != null) {
-                Files.deleteIfExists(snapshot);
+                FileRules.deleteIfExists(snapshot);
             }
         }
         files.delete(removed, List.of(), options.settings());

@@ -2,6 +2,7 @@ package io.highwater.storage.log;
 
 import io.highwater.storage.segment.Segment;
 import io.highwater.storage.segment.SegmentFiles;
+import io.highwater.storage.system.SystemError;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -96,7 +97,18 @@ final class SegmentsToDelete {
             if (next == null) {
                 break;
             }
-            delete(next);
+            try {
+                delete(next);
+            } catch (IOException e) {
+                if (next.replacement != null || !SystemError.FILE_IN_USE.causes(e)) {
+                    throw e;
+                }
+                log.warn(
+                        "[{}] deletes a segment at the next check of retention: {}",
+                        state.topicPartition,
+                        e.getMessage());
+                break;
+            }
             next.segments.stream().filter(Segment::hasReaders).forEach(keptOpen::add);
         }
         state.checks.noteSizes();

@@ -1,5 +1,6 @@
 package io.highwater.storage.producer;
 
+import io.highwater.storage.system.FileRules;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -61,7 +62,7 @@ final class ProducerSnapshot {
 
     private static void deleteQuietly(Path file, IOException cause) {
         try {
-            Files.deleteIfExists(file);
+            FileRules.deleteIfExists(file);
         } catch (IOException e) {
             cause.addSuppressed(e);
         }

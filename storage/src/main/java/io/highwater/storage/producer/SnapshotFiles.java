@@ -95,7 +95,7 @@ final class SnapshotFiles {
     synchronized void delete(long offset) throws IOException {
         pending.remove(offset);
         if (offsets.remove(offset)) {
-            Files.deleteIfExists(file(offset));
+            FileRules.deleteIfExists(file(offset));
         }
     }
 

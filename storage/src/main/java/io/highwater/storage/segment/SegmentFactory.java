@@ -1,5 +1,6 @@
 package io.highwater.storage.segment;
 
+import io.highwater.storage.system.FileRules;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +22,7 @@ public final class SegmentFactory {
     public static Segment createCleaned(Path directory, long baseOffset, SegmentConfig shape, long nowMs)
             throws IOException {
         for (String kind : SegmentFiles.KINDS) {
-            Files.deleteIfExists(SegmentFiles.file(directory, baseOffset, kind + SegmentFiles.CLEANED));
+            FileRules.deleteIfExists(SegmentFiles.file(directory, baseOffset, kind + SegmentFiles.CLEANED));
         }
         return create(directory, baseOffset, SegmentFiles.CLEANED, shape, nowMs);
     }

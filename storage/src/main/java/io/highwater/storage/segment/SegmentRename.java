@@ -70,7 +70,7 @@ final class SegmentRename {
     /** Deletes the files. */
     static void delete(LogFile logFile, SegmentIndexes indexes) throws IOException {
         for (Path file : paths(logFile, indexes)) {
-            Files.deleteIfExists(file);
+            FileRules.deleteIfExists(file);
         }
     }
 }

@@ -5,6 +5,8 @@ import java.io.SyncFailedException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -15,6 +17,7 @@ import java.util.concurrent.locks.LockSupport;
 /**
  * The differences between the files of Windows and those of other systems. On Windows a directory cannot be opened, and
  * so not synced; a mapped file cannot be cut or deleted; and neither is an open file replaced, nor its directory renamed.
+ * A read-only file cannot be deleted there, and another program that reads a file can keep it from being renamed or deleted.
  */
 public final class FileRules {
     /** Whether the rules of Windows apply. Tests set the property to follow them on any system. */
@@ -29,8 +32,8 @@ public final class FileRules {
     private FileRules() {}
 
     /** A change of files. */
-    interface Change {
-        void run() throws IOException;
+    interface Change<T> {
+        T run() throws IOException;
     }
 
     /**
@@ -73,18 +76,37 @@ public final class FileRules {
         whileDenied(() -> Files.move(from, to, StandardCopyOption.ATOMIC_MOVE), MAX_WAIT_FOR_READERS);
     }
 
-    static void whileDenied(Change change, Duration maxWait) throws IOException {
+    /** As {@link Files#deleteIfExists}. On Windows it waits for readers, and also deletes a read-only file. */
+    public static boolean deleteIfExists(Path file) throws IOException {
+        makeDeletable(file);
+        return whileDenied(() -> Files.deleteIfExists(file), MAX_WAIT_FOR_READERS);
+    }
+
+    /** On Windows, lets a read-only file be deleted, such as a snapshot of the metadata. */
+    public static void makeDeletable(Path file) {
+        if (OF_WINDOWS && !Files.isSymbolicLink(file) && !file.toFile().canWrite()) {
+            boolean unused = file.toFile().setWritable(true); // the deletion reports a failure
+        }
+    }
+
+    static <T> T whileDenied(Change<T> change, Duration maxWait) throws IOException {
         long startNanos = System.nanoTime();
         while (true) {
             try {
-                change.run();
-                return;
-            } catch (AccessDeniedException inUse) {
-                if (System.nanoTime() - startNanos >= maxWait.toNanos()) {
-                    throw inUse;
+                return change.run();
+            } catch (FileSystemException e) {
+                if (System.nanoTime() - startNanos >= maxWait.toNanos() || !mayEndWithReaders(e)) {
+                    throw e;
                 }
                 LockSupport.parkNanos(PAUSE.toNanos());
             }
         }
+    }
+
+    /** A deleted file can stay in its directory until its last reader has gone. */
+    private static boolean mayEndWithReaders(FileSystemException e) {
+        return e instanceof AccessDeniedException
+                || e instanceof DirectoryNotEmptyException
+                || SystemError.FILE_IN_USE.causes(e);
     }
 }

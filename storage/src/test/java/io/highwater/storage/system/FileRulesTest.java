@@ -5,19 +5,43 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class FileRulesTest {
     private final AtomicInteger attempts = new AtomicInteger();
 
-    @Test
-    void aChangeWaitsUntilTheReadersHaveGone() throws IOException {
-        FileRules.whileDenied(failing(2, new AccessDeniedException("open")), Duration.ofHours(1));
+    static List<IOException> refusals() {
+        return List.of(
+                new AccessDeniedException("open"),
+                new DirectoryNotEmptyException("folder"),
+                new FileSystemException("open", null, "it is being used by another process"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("refusals")
+    void aChangeWaitsUntilTheReadersHaveGone(IOException refusal) throws IOException {
+        FileRules.whileDenied(failing(2, refusal), Duration.ofHours(1));
 
         assertThat(attempts).hasValue(3);
+    }
+
+    @Test
+    void aReadOnlyFileIsDeleted(@TempDir Path directory) throws IOException {
+        Path file = Files.createFile(directory.resolve("snapshot"));
+        assertThat(file.toFile().setReadOnly()).isTrue();
+
+        assertThat(FileRules.deleteIfExists(file)).isTrue();
     }
 
     @Test
@@ -34,11 +58,12 @@ class FileRulesTest {
                 .isInstanceOf(NoSuchFileException.class);
     }
 
-    private FileRules.Change failing(int times, IOException error) {
+    private FileRules.Change<Boolean> failing(int times, IOException error) {
         return () -> {
             if (attempts.incrementAndGet() <= times) {
                 throw error;
             }
+            return true;
         };
     }
 }
