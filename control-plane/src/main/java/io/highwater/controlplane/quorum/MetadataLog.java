@@ -4,6 +4,7 @@ import io.highwater.controlplane.ControlPlaneException;
 import io.highwater.controlplane.ControlPlaneException.Reason;
 import io.highwater.controlplane.NodeSettings;
 import io.highwater.controlplane.SteadyTime;
+import io.highwater.storage.system.FileRules;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,19 +27,22 @@ final class MetadataLog {
     /** Checks, repairs and opens the log in {@code directory}. Blocks on the disk, and for a repair on other nodes. */
     MetadataLog(NodeSettings settings, Path directory, StaticConfig config, MetadataLogRepair repair) {
         int nodeId = settings.nodeId();
-        this.scheduler = new KafkaScheduler(1, true, "highwater-" + nodeId + "-metadata-log-");
+        this.scheduler = new MetadataLogTasks(nodeId);
         scheduler.startup();
         try {
             Files.createDirectories(directory);
             repair.run();
-            RaftLog opened = KafkaRaftLog.createLog(
-                    Topic.CLUSTER_METADATA_TOPIC_PARTITION,
-                    Uuid.METADATA_TOPIC_ID,
-                    directory.toFile(),
-                    SteadyTime.INSTANCE,
-                    scheduler,
-                    new MetadataLogConfig(config.values()),
-                    nodeId);
+            MetadataLogConfig limits = new MetadataLogConfig(config.values());
+            RaftLog opened = FileRules.OF_WINDOWS
+                    ? WindowsRaftLog.open(directory, scheduler, limits, nodeId)
+                    : KafkaRaftLog.createLog(
+                            Topic.CLUSTER_METADATA_TOPIC_PARTITION,
+                            Uuid.METADATA_TOPIC_ID,
+                            directory.toFile(),
+                            SteadyTime.INSTANCE,
+                            scheduler,
+                            limits,
+                            nodeId);
             this.log = settings.isController() ? new ControllerLog(opened, directory) : opened;
         } catch (ControlPlaneException refused) {
             stopScheduler();
