@@ -112,7 +112,8 @@ public final class ControllerNode {
         requests = new ControllerApis(controller::isActive, new Envelopes(), room);
         new QuorumRequests(quorum, executor).addTo(requests);
         MutationQuotas quotas = new MutationQuotas(image, quotaCallback, config.mutationQuotaBurstSeconds());
-        new TopicRequests(controller, config.deleteTopicEnabled(), quotas, image).addTo(requests);
+        new TopicRequests(controller, config.deleteTopicEnabled(), quotas, image, StorableNames.of(settings))
+                .addTo(requests);
         new ConfigRequests(controller).addTo(requests);
         new BrokerRequests(controller, this::endSession).addTo(requests);
         new SecurityRequests(controller, security.aclRequests(controller), security.metadata()).addTo(requests);

@@ -30,6 +30,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.controller.Controller;
+import org.apache.kafka.controller.ControllerRequestContext;
 
 /** Requests that change topics: creation, deletion, more partitions, elections, reassignments. */
 final class TopicRequests {
@@ -47,8 +48,15 @@ final class TopicRequests {
     private final MutationQuotas quotas;
     private final Reassignments reassignments;
     private final Supplier<ClusterImage> image;
+    private final StorableNames storable;
 
-    TopicRequests(Controller controller, boolean deletionEnabled, MutationQuotas quotas, Supplier<ClusterImage> image) {
+    TopicRequests(
+            Controller controller,
+            boolean deletionEnabled,
+            MutationQuotas quotas,
+            Supplier<ClusterImage> image,
+            StorableNames storable) {
+        this.storable = storable;
         this.image = image;
         this.quotas = quotas;
         this.reassignments = new Reassignments(controller, image);
@@ -97,16 +105,27 @@ final class TopicRequests {
         request.topics().forEach(topic -> (names.add(topic.name()) ? names : duplicates).add(topic.name()));
         names.removeAll(duplicates);
         boolean metadataTopic = names.remove(Topic.CLUSTER_METADATA_TOPIC_NAME);
-        request.topics().removeIf(topic -> !names.contains(topic.name()));
-        return controller
-                .createTopics(
-                        call.context(request.timeoutMs(), quota), request, withSettings(call, names), call.forwarded())
+        Set<String> described = withSettings(call, names);
+        ControllerRequestContext context = call.context(request.timeoutMs(), quota);
+        return storable.check(names, () -> controller.findAllTopicIds(context).thenApply(Map::keySet), refused -> {
+                    request.topics()
+                            .removeIf(topic -> !names.contains(topic.name()) || refused.containsKey(topic.name()));
+                    return controller
+                            .createTopics(context, request, described, call.forwarded())
+                            .thenApply(answer -> {
+                                refused.forEach(
+                                        (name, why) -> addRefusal(answer, name, Errors.INVALID_TOPIC_EXCEPTION, why));
+                                return answer;
+                            });
+                })
                 .thenApply(answer -> {
-                    duplicates.forEach(name -> addRefusal(answer, name, "Duplicate topic name."));
+                    duplicates.forEach(
+                            name -> addRefusal(answer, name, Errors.INVALID_REQUEST, "Duplicate topic name."));
                     if (metadataTopic) {
                         addRefusal(
                                 answer,
                                 Topic.CLUSTER_METADATA_TOPIC_NAME,
+                                Errors.INVALID_REQUEST,
                                 "Creation of internal topic " + Topic.CLUSTER_METADATA_TOPIC_NAME + " is prohibited.");
                     }
                     return answer.setThrottleTimeMs(quota.throttleTimeMs());
@@ -120,11 +139,11 @@ final class TopicRequests {
                 .collect(Collectors.toSet());
     }
 
-    private static void addRefusal(CreateTopicsResponseData answer, String name, String why) {
+    private static void addRefusal(CreateTopicsResponseData answer, String name, Errors error, String why) {
         answer.topics()
                 .add(new CreateTopicsResponseData.CreatableTopicResult()
                         .setName(name)
-                        .setErrorCode(Errors.INVALID_REQUEST.code())
+                        .setErrorCode(error.code())
                         .setErrorMessage(why));
     }
 
