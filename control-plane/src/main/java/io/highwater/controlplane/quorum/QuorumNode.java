@@ -87,6 +87,7 @@ public final class QuorumNode {
     private final MetadataLog log;
     private final EarlyElection earlyElection;
     private final CatchUp catchUp;
+    private final ElectionTimeouts electionTimeouts;
     private final long maxIdleNanos;
     private final RaftChannel channel;
     private final KafkaRaftClient<ApiMessageAndVersion> client;
@@ -150,6 +151,7 @@ public final class QuorumNode {
                 new ForgottenEpochs(settings.nodeId(), this::leader),
                 earlyElection,
                 catchUp);
+        this.electionTimeouts = new ElectionTimeouts(config.quorum().electionTimeoutMs());
         this.client = RaftClients.create(
                 OptionalInt.of(replica.id()),
                 replica.directoryId().orElseThrow(),
@@ -164,6 +166,7 @@ public final class QuorumNode {
                 bootstrapServers(config),
                 endpoints(),
                 Feature.KRAFT_VERSION.supportedVersionRange(),
+                electionTimeouts,
                 config.quorum());
         this.checks = new QuorumRequestChecks(settings.nodeId(), listenerName, new QuorumRequestChecks.Quorum() {
             @Override
@@ -255,6 +258,7 @@ public final class QuorumNode {
         try {
             while (client.isRunning()) {
                 warnOfUnlistedVoters();
+                electionTimeouts.onState(leader());
                 client.poll();
                 polledAtNanos = System.nanoTime();
                 if (leader().isLeader(settings.nodeId())) {

@@ -47,7 +47,7 @@ public final class RaftClients {
         }
     }
 
-    /** As the public constructor of {@link KafkaRaftClient}, with {@code batches} in addition. */
+    /** As the public constructor of {@link KafkaRaftClient}, with {@code batches} and {@code random} in addition. */
     public static <T> KafkaRaftClient<T> create(
             OptionalInt nodeId,
             Uuid directoryId,
@@ -62,6 +62,7 @@ public final class RaftClients {
             Collection<InetSocketAddress> bootstrapServers,
             Endpoints endpoints,
             SupportedVersionRange kraftVersions,
+            Random random,
             QuorumConfig config) {
         return new KafkaRaftClient<>(
                 nodeId,
@@ -80,7 +81,7 @@ public final class RaftClients {
                 endpoints,
                 kraftVersions,
                 logContext,
-                new Random(),
+                random,
                 config);
     }
 }

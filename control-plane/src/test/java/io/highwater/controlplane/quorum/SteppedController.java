@@ -53,6 +53,7 @@ final class SteppedController implements NetworkChannel, RaftClient.Listener<Api
     private final SteppedClock clock;
     private final IntFunction<@Nullable SteppedController> peers;
     private final MetadataLog log;
+    private final ElectionTimeouts timeouts;
     private final Metrics metrics = new Metrics();
     private final SteppedClients.Inbox inbox = new SteppedClients.Inbox();
     private final KafkaRaftClient<ApiMessageAndVersion> client;
@@ -71,6 +72,7 @@ final class SteppedController implements NetworkChannel, RaftClient.Listener<Api
         StaticConfig config = new StaticConfig(settings.properties());
         this.log = new MetadataLog(
                 settings, directory, config, new MetadataLogRepair(directory, true, true, Optional::empty));
+        this.timeouts = new ElectionTimeouts(config.quorum().electionTimeoutMs());
         this.client = SteppedClients.create(
                 key,
                 CLUSTER_ID,
@@ -82,6 +84,7 @@ final class SteppedController implements NetworkChannel, RaftClient.Listener<Api
                 config.quorumBootstrapServers(),
                 Endpoints.fromInetSocketAddresses(
                         Map.of(LISTENER, InetSocketAddress.createUnresolved("localhost", PORT_BASE + id))),
+                timeouts,
                 config.quorum());
         this.forgottenEpochs = new ForgottenEpochs(id, client::leaderAndEpoch);
         client.initialize(config.staticVoters(), new QuorumStateFile(directory), metrics, ignored -> {});
@@ -99,6 +102,7 @@ final class SteppedController implements NetworkChannel, RaftClient.Listener<Api
         }
         boolean hasMessage = !inbox.isEmpty();
         long before = requests + client.logEndOffset();
+        timeouts.onState(client.leaderAndEpoch());
         client.poll();
         boolean hasActed = hasMessage || before != requests + client.logEndOffset();
         if (!client.isRunning()) {
@@ -134,6 +138,10 @@ final class SteppedController implements NetworkChannel, RaftClient.Listener<Api
         return left == null
                 && client.leaderAndEpoch().isLeader(id)
                 && client.highWatermark().isPresent();
+    }
+
+    int epoch() {
+        return client.leaderAndEpoch().epoch();
     }
 
     void resign() {

@@ -34,6 +34,11 @@ final class SteppedQuorum implements AutoCloseable {
     private SteppedClock clock = new SteppedClock();
     private int turn;
 
+    int electionTimeoutMs = 1_000;
+
+    /** How long a poll with work takes. */
+    int stepMs = 1;
+
     SteppedQuorum(Path root, boolean isDynamic) {
         this.root = root;
         this.isDynamic = isDynamic;
@@ -93,7 +98,7 @@ final class SteppedQuorum implements AutoCloseable {
         for (int tried = 0; tried < IDS.size(); tried++) {
             SteppedController next = started.get(IDS.get(turn++ % IDS.size()));
             if (next != null && next.step()) {
-                clock.sleep(1);
+                clock.sleep(stepMs);
                 return true;
             }
         }
@@ -120,6 +125,8 @@ final class SteppedQuorum implements AutoCloseable {
                 .controllerEndpoint(
                         TestNode.endpoint(SteppedController.LISTENER.value(), SteppedController.PORT_BASE + id))
                 .properties(Map.of(
+                        "controller.quorum.election.timeout.ms",
+                        Integer.toString(electionTimeoutMs),
                         isDynamic ? "controller.quorum.bootstrap.servers" : "controller.quorum.voters",
                         each(voter -> (isDynamic ? "" : voter + "@") + address(voter))))
                 .build();

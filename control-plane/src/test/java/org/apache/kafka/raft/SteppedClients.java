@@ -54,7 +54,9 @@ public final class SteppedClients {
             C clock,
             List<InetSocketAddress> bootstrapServers,
             Endpoints endpoints,
+            Random random,
             QuorumConfig config) {
+        random.setSeed(voter.id());
         return new KafkaRaftClient<>(
                 OptionalInt.of(voter.id()),
                 voter.directoryId().orElseThrow(),
@@ -72,7 +74,7 @@ public final class SteppedClients {
                 endpoints,
                 Feature.KRAFT_VERSION.supportedVersionRange(),
                 new LogContext("[" + voter.id() + "] "),
-                new Random(voter.id()),
+                random,
                 config);
     }
 }
