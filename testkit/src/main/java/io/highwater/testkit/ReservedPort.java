@@ -1,19 +1,21 @@
 package io.highwater.testkit;
 
+import io.highwater.broker.boot.BoundPorts;
 import io.highwater.broker.boot.Reason;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.UnknownHostException;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A loopback port of a broker that stays the same. It is reserved, so that no other cluster picks it: all the time on
- * Linux, and on other systems while the broker does not run. One thread at a time.
+ * A loopback port of a broker that stays the same. It is reserved, so that no other cluster picks it. Where a bound
+ * socket would {@link BoundPorts keep clients waiting}, clusters hold the UDP port of the same number instead.
+ * One thread at a time.
  *
  * <p>It is below the ports that operating systems give to outgoing connections: one of these could take it in the moment
  * when a broker stops or starts.
@@ -23,14 +25,17 @@ final class ReservedPort implements AutoCloseable {
     private static final int HIGHEST = 32_767;
     private static final int MAX_PORT = 65_535;
     private static final int ATTEMPTS = 100;
-    private static final boolean CAN_LISTEN_WHILE_RESERVED = canListenWhileReserved();
 
     private final InetSocketAddress address;
     private @Nullable Socket holder;
+    private @Nullable DatagramSocket claim;
 
     private ReservedPort(Socket holder) {
         this.holder = holder;
         this.address = new InetSocketAddress(holder.getLocalAddress(), holder.getLocalPort());
+        if (!BoundPorts.ARE_HARMLESS) {
+            unbind();
+        }
     }
 
     /** Reserves any free port. */
@@ -38,12 +43,31 @@ final class ReservedPort implements AutoCloseable {
         for (int attempt = 1; ; attempt++) {
             try {
                 int port = ThreadLocalRandom.current().nextInt(LOWEST, HIGHEST + 1);
-                return new ReservedPort(bind(resolve(TestListeners.LOOPBACK, port), false));
+                InetSocketAddress address = resolve(TestListeners.LOOPBACK, port);
+                return BoundPorts.ARE_HARMLESS ? new ReservedPort(bind(address, false)) : claimed(address);
             } catch (UncheckedIOException e) {
                 if (attempt == ATTEMPTS) {
                     throw e;
                 }
             }
+        }
+    }
+
+    /** Claims first: the test of the TCP port could disturb the start of a broker that owns it. */
+    private static ReservedPort claimed(InetSocketAddress address) {
+        DatagramSocket claim;
+        try {
+            claim = new DatagramSocket(address);
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot reserve port " + address.getPort(), e);
+        }
+        try {
+            ReservedPort port = new ReservedPort(bind(address, false));
+            port.claim = claim;
+            return port;
+        } catch (UncheckedIOException e) {
+            claim.close();
+            throw e;
         }
     }
 
@@ -71,36 +95,31 @@ final class ReservedPort implements AutoCloseable {
         return address.getPort();
     }
 
-    /** Lets the broker listen on the port. The reservation ends only if the system demands that. */
+    /** Lets the broker listen on the port. */
     void release() {
-        close();
-        if (CAN_LISTEN_WHILE_RESERVED) {
-            reserve(); // this time with reuse, which a listener needs
-        }
+        unbind();
+        reserve(); // this time with reuse, which a listener needs
     }
 
     /** Reserves the port again, when the broker no longer listens on it. */
     void reserve() {
-        if (holder == null) {
+        if (holder == null && BoundPorts.ARE_HARMLESS) {
             holder = bind(address, true);
         }
     }
 
     @Override
     public void close() {
-        if (holder != null) {
-            close(holder);
-            holder = null;
+        unbind();
+        if (claim != null) {
+            claim.close();
         }
     }
 
-    private static boolean canListenWhileReserved() {
-        try (Socket reservation = bind(address(0), true);
-                ServerSocket listener = new ServerSocket()) {
-            listener.bind(reservation.getLocalSocketAddress());
-            return true;
-        } catch (IOException | UncheckedIOException refused) {
-            return false;
+    private void unbind() {
+        if (holder != null) {
+            close(holder);
+            holder = null;
         }
     }
 

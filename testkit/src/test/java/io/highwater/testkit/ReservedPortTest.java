@@ -3,6 +3,7 @@ package io.highwater.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.highwater.storage.system.SystemError;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -33,6 +34,7 @@ class ReservedPortTest {
     }
 
     @Test
+    @EnabledOnOs(OS.LINUX)
     void onlyAReleasedPortCanBeListenedOn() throws IOException {
         try (ReservedPort port = ReservedPort.free()) {
             assertThatThrownBy(() -> listen(port.number()).close()).isInstanceOf(IOException.class);
@@ -60,12 +62,30 @@ class ReservedPortTest {
     /** A broker that is no controller listens on only one of its three ports. */
     @Test
     @HighwaterCluster
+    @EnabledOnOs(OS.LINUX)
     void noPortOfABrokerIsFreeWhetherItRunsOrNot(HighwaterTestCluster cluster) throws IOException {
         TestBroker added = cluster.addBroker();
         for (Runnable step : List.<Runnable>of(added::start, added::stop, added::start, added::kill)) {
             step.run();
             for (int port : added.listeners().ports()) {
                 assertThat(isFree(port)).as("port %d", port).isFalse();
+            }
+        }
+    }
+
+    @Test
+    @HighwaterCluster
+    void aBrokerThatDoesNotRunRefusesConnections(HighwaterTestCluster cluster) throws IOException {
+        TestBroker broker = cluster.broker(1);
+        for (Runnable end : List.<Runnable>of(broker::kill, broker::stop)) {
+            broker.start();
+            end.run();
+
+            for (int port : broker.listeners().ports()) {
+                try (Socket client = new Socket()) {
+                    assertThatThrownBy(() -> client.connect(ReservedPort.address(port), 30_000))
+                            .matches(SystemError.CONNECTION_REFUSED::causes);
+                }
             }
         }
     }

@@ -91,6 +91,9 @@ final class ReservedPorts implements AutoCloseable {
             socket.setReuseAddress(true);
             socket.bind(host.isEmpty() ? new InetSocketAddress(port) : new InetSocketAddress(host, port));
             reserved.put(name, socket);
+            if (port != 0 && !BoundPorts.ARE_HARMLESS) {
+                socket.close(); // clients know this port, and must be refused at once
+            }
         } catch (IOException | IllegalArgumentException e) {
             close(socket);
             throw new StartRefusedException(

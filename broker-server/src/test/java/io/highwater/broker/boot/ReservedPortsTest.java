@@ -44,7 +44,7 @@ class ReservedPortsTest {
 
     @Test
     void nobodyCanConnectToAReservedPort() throws IOException {
-        try (ReservedPorts ports = ReservedPorts.of(List.of(listener("A", 0)));
+        try (ReservedPorts ports = ReservedPorts.of(List.of(listener("A", freePort())));
                 Socket client = new Socket()) {
             InetSocketAddress held = new InetSocketAddress(InetAddress.getLoopbackAddress(), ports.port("A"));
 

@@ -50,16 +50,20 @@ class StartChecksTest {
         StartChecks.Report report = StartChecks.report(config, false, null);
 
         assertThat(report.problems()).isEmpty();
-        assertThat(report.notLoaded())
+        List<String> ofReporters = report.notLoaded().stream()
+                .filter(text -> !text.contains("ignores letter case"))
+                .toList();
+        assertThat(ofReporters)
                 .satisfiesExactly(
                         first -> assertThat(first).contains("metric.reporters", "the class no.Such is missing"),
                         second -> assertThat(second).contains("does not implement"));
         try (LogLines log = new LogLines("io.highwater.broker.metrics.mbeans")) {
             Broker broker = Broker.start(config, "a test", new StopRequest());
             try {
-                assertThat(log.lines())
-                        .anyMatch(line -> line.endsWith(report.notLoaded().get(0)));
-                assertThat(metrics(broker)).contains("highwater_durability_lint_warnings{rule=\"not-loaded\"} 2");
+                assertThat(log.lines()).anyMatch(line -> line.endsWith(ofReporters.get(0)));
+                assertThat(metrics(broker))
+                        .contains("highwater_durability_lint_warnings{rule=\"not-loaded\"} "
+                                + report.notLoaded().size());
             } finally {
                 broker.kill();
             }

@@ -8,7 +8,6 @@ import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.concurrent.TimeUnit;
@@ -54,10 +53,10 @@ class ListenerProbeTest {
 
     @Test
     void aPortWithoutListenerRefuses() throws Exception {
-        try (Socket bound = new Socket()) {
-            bound.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-            assertThat(outcome("127.0.0.1", bound.getLocalPort())).isEqualTo(Outcome.REFUSED);
-        }
+        ServerSocket closed = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        closed.close();
+
+        assertThat(outcome("127.0.0.1", closed.getLocalPort())).isEqualTo(Outcome.REFUSED);
     }
 
     @Test
