@@ -1,5 +1,7 @@
 package io.highwater.testkit;
 
+import io.highwater.broker.config.SettingsFile;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringReader;
@@ -60,9 +62,7 @@ final class SettingTexts {
     /** @param location a URL, or a resource with or without {@code classpath:} */
     static Map<String, String> read(String location) {
         try (InputStream file = open(location)) {
-            Properties lines = new Properties();
-            lines.load(file);
-            return asMap(lines);
+            return SettingsFile.read(location, file, Map.of());
         } catch (IOException | IllegalArgumentException e) {
             throw new IllegalArgumentException("cannot read the settings in " + location + ": " + e.getMessage(), e);
         }
@@ -70,7 +70,9 @@ final class SettingTexts {
 
     private static InputStream open(String location) throws IOException {
         if (!location.startsWith(CLASS_PATH) && location.contains(":")) {
-            return URI.create(location.replace(" ", "%20")).toURL().openStream();
+            return URI.create(location.replace(" ", "%20").replace(File.separatorChar, '/'))
+                    .toURL()
+                    .openStream();
         }
         InputStream resource = Thread.currentThread()
                 .getContextClassLoader()

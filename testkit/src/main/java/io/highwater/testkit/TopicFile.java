@@ -1,7 +1,10 @@
 package io.highwater.testkit;
 
+import io.highwater.broker.boot.Reason;
+import io.highwater.broker.config.TextEncodings;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +25,8 @@ final class TopicFile {
     /** Returns the number of records when all are acknowledged. Ends at the first that cannot be sent. */
     static int produce(Map<String, Object> connection, String topic, Path file) {
         List<Future<RecordMetadata>> sent = new ArrayList<>();
-        try (BufferedReader lines = Files.newBufferedReader(file);
+        try (InputStream content = Files.newInputStream(file);
+                BufferedReader lines = TextEncodings.lines(content);
                 KafkaProducer<String, String> producer =
                         new KafkaProducer<>(connection, new StringSerializer(), new StringSerializer())) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
@@ -40,7 +44,7 @@ final class TopicFile {
             }
             return sent.size();
         } catch (IOException e) {
-            throw new UncheckedIOException("could not read " + file, e);
+            throw new UncheckedIOException("could not read " + file + ": " + Reason.of(e), e);
         } catch (ExecutionException e) {
             throw new IllegalStateException("could not write " + file + " to the topic " + topic, e.getCause());
         } catch (InterruptedException e) {

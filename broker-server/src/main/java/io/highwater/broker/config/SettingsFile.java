@@ -4,9 +4,6 @@ import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringReader;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +17,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,7 +38,15 @@ public final class SettingsFile {
      * @throws InvalidSettingException if both readings find data
      */
     public static Map<String, String> read(Path file, Map<String, String> overrides) throws IOException {
-        String latin1 = MARK.matcher(new String(bytes(file), StandardCharsets.ISO_8859_1))
+        try (InputStream content = Files.newInputStream(file)) {
+            return read(file.toString(), content, overrides);
+        }
+    }
+
+    /** The same for a file that has no path, such as a resource. */
+    public static Map<String, String> read(String file, InputStream content, Map<String, String> overrides)
+            throws IOException {
+        String latin1 = MARK.matcher(new String(bytes(content), StandardCharsets.ISO_8859_1))
                 .replaceAll("");
         Map<String, String> asLatin1 = parse(latin1, overrides);
         if (StandardCharsets.US_ASCII.newEncoder().canEncode(latin1)) {
@@ -78,47 +82,16 @@ public final class SettingsFile {
     }
 
     /** UTF-16 is converted to UTF-8. */
-    private static byte[] bytes(Path file) throws IOException {
-        byte[] bytes;
-        try (InputStream in = Files.newInputStream(file)) {
-            bytes = in.readNBytes(MAX_BYTES + 1);
-        }
+    private static byte[] bytes(InputStream content) throws IOException {
+        byte[] bytes = content.readNBytes(MAX_BYTES + 1);
         if (bytes.length > MAX_BYTES) {
             throw new IOException("it has more than " + MAX_BYTES + " bytes");
         }
-        Charset wide = bytes.length < 2 ? null : utf16(bytes[0], bytes[1]);
-        if (wide == null) {
-            return bytes;
-        }
-        String text = decode(bytes, wide)
-                .filter(decoded -> decoded.indexOf('\0') < 0)
-                .orElseThrow(() -> new IOException("it begins like UTF-16, but is not; save it as UTF-8"));
-        // Lines that were appended with one byte for each character would become one line of nonsense.
-        if (!text.endsWith("\n") && bytes[bytes.length - 1] == '\n') {
-            throw new IOException("it begins as UTF-16 and ends in another encoding; save it as UTF-8");
-        }
-        return text.getBytes(StandardCharsets.UTF_8);
-    }
-
-    /** By the byte order mark, or by the empty half of a first ASCII character. */
-    private static @Nullable Charset utf16(byte first, byte second) {
-        if (first == 0 || (first == (byte) 0xfe && second == (byte) 0xff)) {
-            return StandardCharsets.UTF_16BE;
-        }
-        return second == 0 || (first == (byte) 0xff && second == (byte) 0xfe) ? StandardCharsets.UTF_16LE : null;
+        return TextEncodings.withoutUtf16(bytes);
     }
 
     private static Optional<String> asUtf8(String latin1) {
-        return decode(latin1.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
-    }
-
-    private static Optional<String> decode(byte[] bytes, Charset charset) {
-        try {
-            return Optional.of(
-                    charset.newDecoder().decode(ByteBuffer.wrap(bytes)).toString());
-        } catch (CharacterCodingException e) {
-            return Optional.empty();
-        }
+        return TextEncodings.decode(latin1.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
     }
 
     private static Map<String, String> parse(String text, Map<String, String> overrides) throws IOException {

@@ -2,6 +2,7 @@ package io.highwater.testkit.http;
 
 import io.highwater.broker.boot.Reason;
 import io.highwater.broker.boot.StartRefusedException;
+import io.highwater.broker.config.TextEncodings;
 import io.highwater.broker.observe.http.Json;
 import io.highwater.broker.thread.Threads;
 import io.highwater.controlplane.Hosts;
@@ -12,6 +13,9 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.file.FileSystemOptions;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
+import java.io.BufferedReader;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,6 +28,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -134,7 +139,7 @@ final class KitServer implements AutoCloseable {
         for (KitRoute<?, ?> route : routes) {
             KitRoute.PathValues path = route.method().equals(method) ? route.match(request.path()) : null;
             if (path != null) {
-                FutureTask<?> work = new FutureTask<>(() -> answer(request, route, path, body.toString()), true);
+                FutureTask<?> work = new FutureTask<>(() -> answer(request, route, path, body), true);
                 if (route.onlyReads()) {
                     request.response().closeHandler(closed -> work.cancel(true));
                 }
@@ -145,9 +150,9 @@ final class KitServer implements AutoCloseable {
         fail(request, 404, "there is no route " + method + " " + request.path() + "; see GET " + DESCRIPTION);
     }
 
-    private static void answer(HttpServerRequest request, KitRoute<?, ?> route, KitRoute.PathValues path, String body) {
+    private static void answer(HttpServerRequest request, KitRoute<?, ?> route, KitRoute.PathValues path, Buffer body) {
         try {
-            respond(request, 200, Json.write(route.answer(path, body)));
+            respond(request, 200, Json.write(route.answer(path, text(body))));
         } catch (IllegalArgumentException e) {
             fail(request, 400, Reason.of(e));
         } catch (NoSuchElementException e) {
@@ -190,5 +195,14 @@ final class KitServer implements AutoCloseable {
             Thread.currentThread().interrupt();
         }
         vertx.close().toCompletionStage().toCompletableFuture().join();
+    }
+
+    /** A body may be a file that an editor has saved. */
+    private static String text(Buffer body) {
+        try (BufferedReader text = TextEncodings.lines(new ByteArrayInputStream(body.getBytes()))) {
+            return text.lines().collect(Collectors.joining("\n"));
+        } catch (IOException | UncheckedIOException e) {
+            throw new IllegalArgumentException("the body is neither UTF-8 nor UTF-16", e);
+        }
     }
 }

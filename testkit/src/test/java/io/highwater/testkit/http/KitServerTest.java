@@ -217,6 +217,7 @@ class KitServerTest {
             assertRefused(request, "{", "not JSON");
             assertRefused(request, "{} {}", "not JSON");
             assertRefused(request, "[]", "JSON object");
+            assertRefused(request, "\ufeff[]", "JSON object");
             assertRefused(request + "?count=1", "", "no route takes a query");
             for (RecordComponent member : route.body().getRecordComponents()) {
                 JsonObject body = new JsonObject();
