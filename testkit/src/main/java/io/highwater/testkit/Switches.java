@@ -5,7 +5,10 @@ final class Switches {
     private Switches() {}
 
     static boolean isOn(String property) {
-        String value = System.getProperty(property, "true");
+        return isOn(property, System.getProperty(property, "true"));
+    }
+
+    static boolean isOn(String property, String value) {
         if (!value.equalsIgnoreCase("true") && !value.equalsIgnoreCase("false")) {
             throw new IllegalArgumentException(property + " must be true or false, not '" + value + "'");
         }

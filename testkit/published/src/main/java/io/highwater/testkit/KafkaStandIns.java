@@ -42,7 +42,8 @@ record KafkaStandIns(SpringBroker spring, PlainBrokers cluster) {
 
     static UnsupportedOperationException onlyOfKafka(String method) {
         return new UnsupportedOperationException(method + "() needs Kafka's own server, but Highwater serves this test."
-                + " Run @EmbeddedKafka on Kafka with -D" + SpringBrokerCalls.ENABLED + "=false");
+                + " Leave this class to Kafka with brokerProperties = \"" + SpringBrokerCalls.ENABLED
+                + "=false\", or all with -D" + SpringBrokerCalls.ENABLED + "=false");
     }
 
     private static Answer doing(Runnable action) {

@@ -18,7 +18,7 @@ import org.springframework.util.ClassUtils;
  * {@code highwater-spring-kafka-test}, which makes Spring's classes call it. Any thread.
  */
 public final class SpringBrokerCalls {
-    /** The system property whose value {@code false} leaves Spring's brokers to Kafka. */
+    /** The system property whose value {@code false} leaves Spring's brokers to Kafka; as a broker property, one. */
     public static final String ENABLED = "highwater.spring.enabled";
 
     private static final String BROKERS = AddressProperties.BROKERS;
@@ -90,6 +90,9 @@ public final class SpringBrokerCalls {
 
     /** Returns why it does not run. Kafka may accept the settings, or else refuses them with its own message. */
     private static @Nullable String tryToStart(SpringBroker spring) {
+        if (!Switches.isOn(ENABLED, spring.settings().getOrDefault(ENABLED, "true"))) {
+            return "because its broker properties have " + ENABLED + "=false";
+        }
         List<String> plugins = ForeignPlugins.in(spring.settings());
         if (!plugins.isEmpty()) {
             return "whose test kit cannot load " + String.join(", ", plugins);

@@ -37,6 +37,7 @@ final class SpringBrokerSettings {
     SpringBrokerSettings(SpringBroker spring, boolean portsAreBusy) {
         this.spring = spring;
         this.settings = spring.settings();
+        settings.remove(SpringBrokerCalls.ENABLED);
         plan.brokers(spring.count(), 0);
         if (spring.usesZooKeeper()) {
             asWithZooKeeper();
