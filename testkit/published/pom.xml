@@ -249,6 +249,29 @@
           </execution>
         </executions>
       </plugin>
+      <plugin>
+        <!-- After the shading. A class under a library's own name could replace that of the application under test. -->
+        <artifactId>maven-antrun-plugin</artifactId>
+        <version>3.1.0</version>
+        <executions>
+          <execution>
+            <id>all-relocated</id>
+            <phase>package</phase>
+            <goals><goal>run</goal></goals>
+            <configuration>
+              <target>
+                <pathconvert property="foreign" setonempty="false" pathsep=", ">
+                  <first count="5">
+                    <zipfileset src="${project.build.directory}/${project.build.finalName}.jar"
+                                includes="**/*.class" excludes="io/highwater/**" />
+                  </first>
+                </pathconvert>
+                <fail if="foreign" message="Relocate or exclude the library of these classes: ${foreign}" />
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
 </project>
