@@ -27,6 +27,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
@@ -145,7 +146,7 @@ class StopTest {
     }
 
     private static Set<String> openFilesUnder(Path root) {
-        if (!Files.isDirectory(OPEN_FILES)) {
+        if (!OS.LINUX.isCurrentOs()) {
             return Set.of();
         }
         try (Stream<Path> descriptors = Files.list(OPEN_FILES)) {

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.concurrent.ForkJoinPool;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.condition.OS;
 
 /** The threads and open files of this process, including sockets. */
 final class ProcessResources {
@@ -36,7 +37,7 @@ final class ProcessResources {
 
     /** Names of all open files, without jars; empty if the system has no list of them. */
     static List<String> openFiles() {
-        if (!Files.isDirectory(DESCRIPTORS)) {
+        if (!OS.LINUX.isCurrentOs()) {
             return List.of();
         }
         List<String> targets = new ArrayList<>();

@@ -6,6 +6,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class FileTreeTest {
@@ -31,6 +33,7 @@ class FileTreeTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "a link needs a privilege")
     void aLinkIsDeletedAndNotFollowed() throws IOException {
         Path kept = Files.createDirectory(directory.resolve("kept"));
         Files.createFile(kept.resolve("file"));

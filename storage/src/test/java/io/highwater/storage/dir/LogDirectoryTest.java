@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -182,7 +183,7 @@ class LogDirectoryTest extends LogDirectoryFixture {
     @Test
     void anUnwritableDirectoryIsRefused() {
         Path unwritable = Path.of("/proc/highwater");
-        assumeTrue(Files.isDirectory(Path.of("/proc/self")), "needs a file system nobody can write to");
+        assumeTrue(OS.LINUX.isCurrentOs(), "needs a file system nobody can write to");
 
         DirectoryRefusedException refused = assertRefused(Reason.UNUSABLE, null, unwritable);
 

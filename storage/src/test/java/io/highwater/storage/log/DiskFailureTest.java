@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Single files of a log cannot be written or read. The tests create a directory with the file's name to cause this. */
@@ -125,7 +126,7 @@ class DiskFailureTest {
 
     @Test
     void aLogThatCannotBeOpenedKeepsNoFileOpen() throws IOException {
-        assumeTrue(Files.exists(Path.of("/proc/self/fd")), "needs /proc");
+        assumeTrue(OS.LINUX.isCurrentOs(), "needs /proc");
         PartitionLog log = fixture.openClean();
         fixture.append(log, 1, "a");
         log.abandon();
