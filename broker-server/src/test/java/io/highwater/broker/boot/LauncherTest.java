@@ -2,22 +2,21 @@ package io.highwater.broker.boot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.File;
 import java.io.IOException;
-import java.io.Reader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.security.KeyStore;
-import java.util.Properties;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests single functions of {@code bin/highwater} and {@code bin/cluster.bash}. */
+/** Tests single functions of {@code bin/highwater}. */
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs bash")
 class LauncherTest {
     private static final Path LAUNCHER =
             Path.of("../bin/highwater").toAbsolutePath().normalize();
@@ -75,6 +74,28 @@ class LauncherTest {
                 .contains("making", "SharedArchiveFile")
                 .endsWith("\nclasses");
         assertThat(bash(TRAINING + "use_archive")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "echo new > netty-4.jar",
+                "echo longer > netty-4.jar; touch -t 202601010000 *",
+                "echo new > storage-1.jar; touch -t 202601010000 *",
+                "mv netty-4.jar netty-5.jar",
+                "rm netty-4.jar",
+                "cp -p netty-4.jar added.jar"
+            })
+    void aChangedJarGetsANewClassArchive(String change) throws Exception {
+        bash("mkdir lib; echo old | tee lib/{broker-server-1,storage-1,netty-4}.jar; touch -t 202601010000 lib/*");
+        bash(TRAINING + "use_archive");
+        assertThat(bash("mkdir copy; cp -pR lib classes-* copy; cd copy; " + TRAINING + "use_archive"))
+                .isEmpty();
+
+        bash("cd lib; " + change);
+
+        assertThat(bash(TRAINING + "use_archive")).contains("making");
+        assertThat(bash("ls *.jsa")).hasLineCount(1);
     }
 
     @Test
@@ -149,6 +170,8 @@ class LauncherTest {
         "25, KAFKA_OPTS=-XX:MaxRAMFraction=2, true",
         "25, JAVA_TOOL_OPTIONS=-XX:-UseBiasedLocking, true",
         "25, KAFKA_OPTS=-XX:MaxRAMPercentage=50, false",
+        "25, KAFKA_OPTS=-XX:-G1UsePreventiveGC, true",
+        "25, KAFKA_OPTS=-Xnoagent, true",
         "25, KAFKA_OPTS=-XX:+Typo, false",
         "17, KAFKA_OPTS=-XX:MaxRAMFraction=2, false"
     })
@@ -159,13 +182,39 @@ class LauncherTest {
         assertThat(output.contains("-XX:+IgnoreUnrecognizedVMOptions")).isEqualTo(isIgnored);
     }
 
+    /** With the Java of this test, so it proves most on Java 25. */
     @ParameterizedTest
-    @CsvSource({"touch demo-pid, true", "echo lesson=yes > cluster, true", "echo nodes=3 > cluster, false"})
-    void onlyTheNodesOfADemoOrLessonRunWithoutTheOptimizingCompiler(String setUp, boolean isQuick) throws Exception {
-        String options = bash(asJava(17) + setUp + "; dir=$PWD; prepare() { :; }; use_archive() { :; };"
-                + " prepare_nodes; echo \"${jvm[*]}\"");
+    @ValueSource(strings = {"KAFKA_OPTS", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"})
+    void eachKindOfRemovedOptionIsNamedAndTheJvmStarts(String variable) throws Exception {
+        String options = "export " + variable + "='-Djava.security.manager=allow -XX:-UseBiasedLocking -XX:OldSize=8m"
+                + " -Xfuture -Xlog:biasedlocking --add-modules=jdk.random,java.sql,jdk.incubator.foreign"
+                + " --illegal-access=permit -Xverify:none'; java='" + System.getProperty("java.home") + "/bin/java'; ";
 
-        assertThat(options.contains("-XX:TieredStopAtLevel=1")).isEqualTo(isQuick);
+        String output = bash(options + "given=$(user_options start);" + " forgive_removed_options 25 \"$(expanded \"$"
+                + variable + "\")\"; \"$java\" $given -version");
+
+        assertThat(output)
+                .contains(
+                        "manager=allow is ignored",
+                        "no longer has -XX:-UseBiasedLocking -XX:OldSize=8m -Xfuture:",
+                        "biasedlocking is ignored",
+                        "jdk.random is ignored",
+                        "jdk.incubator.foreign is ignored");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "25, =allow, manager=disallow",
+        "25, '', asks for a security manager",
+        "25, =default, asks for a security manager",
+        "24, =my.Manager, asks for a security manager",
+        "21, =default, @options]"
+    })
+    void aSecurityManagerIsNeverLeftOutInSilence(int java, String value, String printed) throws Exception {
+        Files.writeString(directory.resolve("options"), "-Djava.security.manager" + value);
+
+        assertThat(bash(asJava(java) + "KAFKA_OPTS=@options; (flags start; echo \"[${jvm[*]}]\") || true"))
+                .contains(printed);
     }
 
     private static String asJava(int version) {
@@ -282,74 +331,11 @@ class LauncherTest {
     @Test
     void helpBeginsWithWhatACommandIsFor() throws Exception {
         assertThat(bash("usage \"$1\"")).startsWith("highwater: ");
-        assertThat(bash("cluster help")).startsWith("highwater cluster: ");
     }
 
-    @Test
-    void allPathsToAClusterDirectoryAreEquivalent() throws Exception {
-        Path folder = Files.createDirectory(directory.toRealPath().resolve("demo"));
-        Path link = Files.createSymbolicLink(directory.resolve("link"), folder);
-
-        assertThat(settled(folder + "/")).isEqualTo(folder.toString());
-        assertThat(settled(link.toString())).isEqualTo(folder.toString());
-        assertThat(settled(folder + "/.")).isEqualTo(folder.toString());
-    }
-
-    @Test
-    void theSettingsOfANodeUseRelativePaths() throws Exception {
-        Path folder = Files.createDirectory(directory.resolve("a,b\\c"));
-        Files.writeString(folder.resolve("cluster"), "nodes=3\nbase-port=9092\ncluster-id=x\n");
-
-        bash("extra=(); dir='" + folder + "'; write_settings 2 3");
-
-        assertThat(Files.readString(folder.resolve("node-2/server.properties")))
-                .contains("\nlog.dirs=data\n", "\ngroup.initial.rebalance.delay.ms=0\n")
-                .doesNotContain("a,b");
-    }
-
-    @Test
-    void usersOfASecureClusterHaveACertificateOfItsAuthority() throws Exception {
-        Files.writeString(directory.resolve("cluster"), "nodes=1\nbase-port=9092\ncluster-id=x\nsecure=yes\n");
-
-        bash("extra=(); dir='" + directory + "'; make_authority; cluster user alice --dir '" + directory
-                + "'; write_settings 1 1");
-
-        Properties client = new Properties();
-        try (Reader in = Files.newBufferedReader(directory.resolve("security/alice.properties"))) {
-            client.load(in);
-        }
-        KeyStore store = KeyStore.getInstance(
-                new File(client.getProperty("ssl.keystore.location")),
-                client.getProperty("ssl.keystore.password").toCharArray());
-        assertThat(store.getCertificateChain("alice")).hasSize(2);
-        assertThat(client).containsEntry("bootstrap.servers", "127.0.0.1:9092");
-        assertThat(Files.readString(directory.resolve("node-1/server.properties")))
-                .contains(
-                        "\nlisteners=SSL://127.0.0.1:9092,CONTROLLER://127.0.0.1:9093\n",
-                        "\nssl.client.auth=required\n");
-    }
-
-    @Test
-    void aForeignBrokerOnTheSamePortIsReported() throws Exception {
-        Files.createDirectory(directory.resolve("node-1"));
-
-        assertThat(bash("dir='" + directory + "'; port() { echo 9092; }; ready() { true; }; (launch 1) || true"))
-                .contains("another broker answers on port 9094");
-        assertThat(directory.resolve("node-1/pid")).doesNotExist();
-    }
-
-    private String settled(String path) throws Exception {
-        return bash("dir='" + path + "'; resolve_dir; echo \"$dir\"");
-    }
-
-    /** Runs commands with the functions of both scripts, and returns their output. $1 is the launcher. */
+    /** Runs commands with the functions of the launcher, and returns their output. $1 is the launcher. */
     private String bash(String commands) throws IOException, InterruptedException {
-        Process bash = new ProcessBuilder(
-                        "bash",
-                        "-c",
-                        ". \"$1\"; . \"$home/bin/cluster.bash\"; " + commands,
-                        "bash",
-                        LAUNCHER.toString())
+        Process bash = new ProcessBuilder("bash", "-c", ". \"$1\"; " + commands, "bash", LAUNCHER.toString())
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
                 .start();
