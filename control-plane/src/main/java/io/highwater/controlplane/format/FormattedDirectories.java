@@ -84,9 +84,7 @@ final class FormattedDirectories {
             MetaProperties owner = directory.getValue();
             String path = directory.getKey();
             OptionalInt nodeId = owner.nodeId();
-            if (owner.version() == MetaPropertiesVersion.V0
-                    && nodeId.isPresent()
-                    && !DirectoryContent.holdsMetadataLog(settings.metadataLogDirectory())) {
+            if (owner.version() == MetaPropertiesVersion.V0 && nodeId.isPresent()) {
                 throw foreign(
                         "log directory " + path + " has the data of a broker with ZooKeeper, which stay untouched:"
                                 + " migrate them to KRaft with Kafka 3.9, or begin with an empty directory or volume");
