@@ -332,8 +332,8 @@ class KitServerTest {
         String headers =
                 (header.startsWith("Host") ? "" : "Host: 127.0.0.1\r\n") + (header.isEmpty() ? "" : header + "\r\n");
         socket.getOutputStream()
-                .write((request + " HTTP/1.1\r\n" + headers + "Connection: close\r\nContent-Length: " + body.length()
-                                + "\r\n\r\n" + body)
+                .write((request + " HTTP/1.1\r\n" + headers + "Connection: close\r\nContent-Length: "
+                                + body.getBytes(StandardCharsets.UTF_8).length + "\r\n\r\n" + body)
                         .getBytes(StandardCharsets.UTF_8));
         return socket;
     }
