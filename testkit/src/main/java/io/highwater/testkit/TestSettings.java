@@ -70,7 +70,6 @@ final class TestSettings {
             settings.put("highwater.election.max.wait.ms", "5000");
             // Longer than the pauses of a busy machine: after one, another controller could take over.
             settings.put("controller.quorum.fetch.timeout.ms", "4000");
-            settings.put("controller.quorum.request.timeout.ms", "1000");
             settings.put("broker.heartbeat.interval.ms", "500");
         }
         settings.putAll(given);
