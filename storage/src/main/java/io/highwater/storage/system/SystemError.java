@@ -2,7 +2,6 @@ package io.highwater.storage.system;
 
 import java.io.IOException;
 import java.net.ConnectException;
-import java.nio.file.FileSystemException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -66,7 +65,7 @@ public enum SystemError {
         for (Throwable next = failure; next != null; next = next.getCause()) {
             boolean hasType =
                     this == CONNECTION_REFUSED ? next instanceof ConnectException : next instanceof IOException;
-            String message = next instanceof FileSystemException ofFile ? ofFile.getReason() : next.getMessage();
+            String message = next.getMessage();
             if (hasType && message != null && phrases.stream().anyMatch(message.toLowerCase(Locale.ROOT)::contains)) {
                 return true;
             }

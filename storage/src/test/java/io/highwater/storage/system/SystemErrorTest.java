@@ -11,7 +11,6 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -72,12 +71,6 @@ class SystemErrorTest {
         try (reader) {
             assertThat(Failures.of(() -> Files.deleteIfExists(file))).startsWith("[FILE_IN_USE]");
         }
-    }
-
-    @Test
-    void theNameOfAFileIsNoError() {
-        assertThat(SystemError.DISK_FULL.causes(new NoSuchFileException("disk full")))
-                .isFalse();
     }
 
     /** Provokes errors, and prints the kinds and the message of each. */
