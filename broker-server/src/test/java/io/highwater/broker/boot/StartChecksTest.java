@@ -61,9 +61,7 @@ class StartChecksTest {
             Broker broker = Broker.start(config, "a test", new StopRequest());
             try {
                 assertThat(log.lines()).anyMatch(line -> line.endsWith(ofReporters.get(0)));
-                assertThat(metrics(broker))
-                        .contains("highwater_durability_lint_warnings{rule=\"not-loaded\"} "
-                                + report.notLoaded().size());
+                assertThat(metrics(broker)).contains("highwater_durability_lint_warnings{rule=\"not-loaded\"} 2");
             } finally {
                 broker.kill();
             }

@@ -3,6 +3,7 @@ package io.highwater.tiering.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +18,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class DirectoryStoreTest extends StoreContract {
     @Override
+    String shown(String key) {
+        return key.replace('/', File.separatorChar);
+    }
+
+    @Override
     Map<String, String> settings() {
         return Map.of("address", "file:" + root());
     }
@@ -25,7 +31,7 @@ class DirectoryStoreTest extends StoreContract {
     List<String> keys() throws IOException {
         try (Stream<Path> files = Files.walk(root())) {
             return files.filter(Files::isRegularFile)
-                    .map(file -> root().relativize(file).toString())
+                    .map(file -> root().relativize(file).toString().replace(File.separatorChar, '/'))
                     .toList();
         }
     }

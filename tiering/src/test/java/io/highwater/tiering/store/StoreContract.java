@@ -66,6 +66,11 @@ abstract class StoreContract {
         storage.close();
     }
 
+    /** A key as messages have it. */
+    String shown(String key) {
+        return key;
+    }
+
     @Test
     void aSegmentIsThreeObjectsInTheLayoutOfAivensPlugin() throws Exception {
         Segment segment = copied(100);
@@ -168,7 +173,7 @@ abstract class StoreContract {
                 .isEqualTo("epochs");
         assertThatThrownBy(() -> storage.fetchIndex(finished, IndexType.TRANSACTION))
                 .isExactlyInstanceOf(RemoteStorageException.class)
-                .hasMessageContaining(segment.key(".indexes") + " is damaged: its TRANSACTION index");
+                .hasMessageContaining(shown(segment.key(".indexes")) + " is damaged: its TRANSACTION index");
     }
 
     /** As Aiven's plug-in reads it. */
@@ -205,7 +210,7 @@ abstract class StoreContract {
 
         assertThatThrownBy(() -> index(segment, IndexType.TRANSACTION))
                 .isExactlyInstanceOf(RemoteStorageException.class)
-                .hasMessageContaining(segment.key(suffix) + " does not exist");
+                .hasMessageContaining(shown(segment.key(suffix)) + " does not exist");
     }
 
     @Test
@@ -249,9 +254,9 @@ abstract class StoreContract {
         replace(segment.key(".log"), "0123456789");
 
         assertThatThrownBy(() -> all(storage.fetchLogSegment(segment.metadata, 0)))
-                .hasMessageContaining(segment.key(".log") + " ends 90 bytes too early");
+                .hasMessageContaining(shown(segment.key(".log")) + " ends 90 bytes too early");
         assertThatThrownBy(() -> storage.read(segment.metadata, 0, ByteBuffer.allocate(100)))
-                .hasMessageContainingAll(segment.key(".log"), "ends 90 bytes too early");
+                .hasMessageContainingAll(shown(segment.key(".log")), "ends 90 bytes too early");
     }
 
     @ParameterizedTest
@@ -271,7 +276,7 @@ abstract class StoreContract {
 
         assertThatThrownBy(() -> storage.fetchLogSegment(segment.metadata, 0))
                 .isExactlyInstanceOf(RemoteStorageException.class)
-                .hasMessageContainingAll(key, cause);
+                .hasMessageContainingAll(shown(key), cause);
     }
 
     @Test
@@ -282,7 +287,7 @@ abstract class StoreContract {
 
         assertThatThrownBy(() -> index(segment, IndexType.OFFSET))
                 .isExactlyInstanceOf(RemoteStorageException.class)
-                .hasMessageContainingAll(segment.key(".indexes"), "too early");
+                .hasMessageContainingAll(shown(segment.key(".indexes")), "too early");
     }
 
     @Test

@@ -55,8 +55,7 @@ class StorePluginsTest {
 
     @Test
     void anAddressHasItsParts() {
-        assertThat(StoreAddress.parse("file:///data/tiered/"))
-                .isEqualTo(new StoreAddress.Directory(Path.of("/data/tiered")));
+        assertThat(StoreAddress.parse("file://" + temp.toUri().getPath())).isEqualTo(new StoreAddress.Directory(temp));
         assertThat(StoreAddress.parse("s3://logs")).isEqualTo(new StoreAddress.Bucket("logs", "", null, null));
         assertThat(StoreAddress.parse("s3://logs/a/b?endpoint=http://127.0.0.1:9000&region=eu-west-1"))
                 .isEqualTo(new StoreAddress.Bucket("logs", "a/b/", "eu-west-1", URI.create("http://127.0.0.1:9000")));
@@ -78,7 +77,7 @@ class StorePluginsTest {
         Map<String, String> broker = new HashMap<>();
         for (String setting :
                 settings.replace("STORE", STORE).replace("CLASS", CLASS_NAME).split(" ", -1)) {
-            broker.put(setting.split("=", 2)[0], setting.split("=", 2)[1]);
+            broker.put(setting.split("=", 2)[0], setting.split("=", 2)[1].replace("file:/", "file:" + temp.getRoot()));
         }
 
         assertThatThrownBy(() -> StorePlugins.open(broker, 1))
