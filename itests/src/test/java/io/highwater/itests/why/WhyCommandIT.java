@@ -110,7 +110,8 @@ class WhyCommandIT {
                 .config("highwater.http.tls.key", own.pem().toString())
                 .start()) {
             cluster.createTopic("orders", 2);
-            String trust = "ssl.truststore.type=PEM\nssl.truststore.location=" + certificates.authority() + "\n";
+            String trust = "ssl.truststore.type=PEM\nssl.truststore.location="
+                    + certificates.authority().toString().replace("\\", "\\\\") + "\n";
 
             assertThat(why("https", cluster, "topic", "orders").err()).contains("ssl.truststore");
             assertThat(withFile("https", cluster, trust).err()).contains("highwater.http.token");

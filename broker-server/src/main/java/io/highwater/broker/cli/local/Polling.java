@@ -5,7 +5,7 @@ import java.time.Duration;
 
 /** Waits for something that another process does. */
 public final class Polling {
-    private static final long PAUSE_MS = 50;
+    private static final long PAUSE_MS = 100;
 
     /** It may throw to end the wait. */
     @FunctionalInterface
