@@ -9,10 +9,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class WorkspaceTest {
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs the programs cat and false")
     void closingLeavesOnlyTheLogs(@TempDir Path data, @TempDir Path logs) throws IOException {
         Workspace workspace = new Workspace(data, logs);
         Files.writeString(workspace.newDirectory().resolve("segment"), "records");
@@ -28,6 +31,7 @@ class WorkspaceTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs the programs cat and false")
     void aProgramThatFailsIsNamedWithItsLog(@TempDir Path data) throws IOException {
         try (Workspace workspace = new Workspace(data, data)) {
             assertThatThrownBy(() -> workspace.run(List.of("false"), workspace.log("format")))

@@ -3,6 +3,7 @@ package io.highwater.broker.cli.demo;
 import io.highwater.broker.boot.StartRefusedException;
 import io.highwater.broker.cli.local.ClusterFolder;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.Socket;
@@ -25,7 +26,8 @@ final class UnusedPorts {
 
     private static boolean accepts(int port) {
         try (Socket socket = new Socket(Proxy.NO_PROXY)) {
-            socket.connect(new InetSocketAddress(ClusterFolder.HOST, port), MAX_CONNECT_MS);
+            socket.connect(
+                    new InetSocketAddress(InetAddress.getAllByName(ClusterFolder.HOST)[0], port), MAX_CONNECT_MS);
             return true;
         } catch (IOException refused) {
             return false;
