@@ -61,6 +61,8 @@ import org.apache.kafka.metadata.authorizer.StandardAuthorizer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Settings that an admin client changes reach the parts of a running node. */
@@ -162,6 +164,7 @@ class DynamicSettingsTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Kafka's variables end a path at the colon of its drive")
     void aTlsListenerWithStoresFromAProviderOpensAndFollowsItsProtocols() throws Exception {
         TestCertificate certificate = new TestCertificates(directory).issue("broker");
         Properties stores = new Properties();
@@ -210,6 +213,7 @@ class DynamicSettingsTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Kafka's variables end a path at the colon of its drive")
     void aPasswordFromAProviderReplacesTheOldOneAtTheListenerAndOverHttp() throws Exception {
         Path secrets = Files.writeString(directory.resolve("secrets"), "app=new");
         assertThatThrownBy(() -> set(admin, NODE, JAAS, "nonsense")).hasMessageContaining("cannot be secured");
@@ -223,6 +227,7 @@ class DynamicSettingsTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Kafka's variables end a path at the colon of its drive")
     void aListenerStaysClosedUntilItsStoredPasswordsLoad() throws Exception {
         Path secrets = Files.writeString(directory.resolve("late"), "app=late");
         set(admin, NODE, JAAS, PLAIN + "user_app=\"${file:" + secrets + ":app}\";");
@@ -247,6 +252,7 @@ class DynamicSettingsTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Kafka's variables end a path at the colon of its drive")
     void neitherADescriptionNorAnErrorShowsWhatAProviderGave() throws Exception {
         String variable = "${file:" + Files.writeString(directory.resolve("private"), "key=sesame,open42") + ":key}";
         String name = "listener.name.unused.ssl.provider";

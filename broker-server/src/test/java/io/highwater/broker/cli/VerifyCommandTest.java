@@ -46,8 +46,15 @@ class VerifyCommandTest {
                         .getJsonArray("findings")
                         .getJsonObject(0)
                         .getMap())
-                .containsAllEntriesOf(
-                        Map.of("kind", "DAMAGED", "where", data + "/orders-0", "firstOffset", 0, "endOffset", 1));
+                .containsAllEntriesOf(Map.of(
+                        "kind",
+                        "DAMAGED",
+                        "where",
+                        data.resolve("orders-0").toString(),
+                        "firstOffset",
+                        0,
+                        "endOffset",
+                        1));
         assertThat(segment).hasBinaryContent(bytes);
         try (Stream<Path> files = Files.walk(data)) {
             assertThat(files.filter(Files::isRegularFile)).hasSize(4);

@@ -95,7 +95,10 @@ class BrokerConfigTest {
         assertThat(config.brokerListeners()).hasToString("[PLAINTEXT://:9092]");
         assertThat(config.advertisedBrokerListeners()).hasToString("[PLAINTEXT://localhost:9092]");
         assertThat(config.advertisedControllerListeners()).hasToString("[CONTROLLER://localhost:9093]");
-        assertThat(config.logDirs()).containsExactly(Path.of("/var/lib/one"), Path.of("/var/lib/two"));
+        assertThat(config.logDirs())
+                .containsExactly(
+                        Path.of("/var/lib/one").toAbsolutePath(),
+                        Path.of("/var/lib/two").toAbsolutePath());
         assertThat(config.getInt("num.partitions")).as("the command line wins").isEqualTo(3);
         assertThat(config.getInt("offsets.topic.replication.factor"))
                 .as("a file gets Kafka's defaults")

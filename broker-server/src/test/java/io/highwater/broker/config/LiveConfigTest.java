@@ -16,6 +16,8 @@ import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.common.config.ConfigData;
 import org.apache.kafka.common.config.provider.FileConfigProvider;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class LiveConfigTest {
@@ -144,6 +146,7 @@ class LiveConfigTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Kafka's variables end a path at the colon of its drive")
     void aVariableKeepsItsValueWhileItsProviderFails(@TempDir Path directory) throws IOException {
         Path file = Files.writeString(directory.resolve("values"), "ms=123");
         LiveConfig live = withProvider();
@@ -197,6 +200,7 @@ class LiveConfigTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Kafka's variables end a path at the colon of its drive")
     void aClientBringsNoProviderAndSeesNoValueInAnError(@TempDir Path directory) throws IOException {
         Path file = Files.writeString(directory.resolve("values"), "key=hidden");
         Map<String, String> request = new HashMap<>(provider());

@@ -6,6 +6,8 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -20,6 +22,12 @@ class WarningsTest {
         BrokerConfig config = BrokerConfig.of(ContradictionsTest.combinedWith(changes));
 
         assertThat(config.warnings()).anySatisfy(warning -> assertThat(warning).contains(sentence));
+    }
+
+    @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs /tmp")
+    void dataBelowTmpGetAWord() {
+        isAllowedWithAWord("log.dirs=/tmp/kafka-logs", "empty /tmp");
     }
 
     static Stream<Arguments> warned() {
@@ -50,7 +58,6 @@ class WarningsTest {
                         THREE_VOTERS + ";share.coordinator.state.topic.replication.factor=1",
                         "share groups are lost with one node"),
                 arguments(THREE_VOTERS, "default.replication.factor=1 in a cluster of several nodes"),
-                arguments("log.dirs=/tmp/kafka-logs", "empty /tmp"),
                 arguments("message.max.bytes=209715200", "is more than a request may have"),
                 arguments("broker.session.timeout.ms=1000", "one late heartbeat"),
                 arguments("controller.quorum.voters=1@h:9093,2@h:9094", "no more losses than with 1"),

@@ -6,13 +6,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A JVM opens files whose names are not ASCII only in a locale that is installed and has such letters. */
 @EnabledIf(value = "hasLocale", disabledReason = "needs glibc with the locale C.UTF-8")
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs bash")
 class LocaleTest {
     private static final String PRINT_LOCALE = "#!/bin/sh\necho \"[$LC_ALL]\"";
 
