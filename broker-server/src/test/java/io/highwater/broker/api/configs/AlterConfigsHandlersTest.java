@@ -89,7 +89,7 @@ class AlterConfigsHandlersTest {
                 arguments("", set, "num.io.threads", "17", request, "from 8 to 4 at least and 16 at most"),
                 arguments("", set, "metric.reporters", "x", request, "has x, which is no metrics reporter"),
                 arguments("", set, "log.local.retention.ms", "604800001", request, "log.retention.ms=604800000"),
-                arguments("1", set, "cordoned.log.dirs", "/elsewhere", request, "not one of log.dirs: [/data]"),
+                arguments("1", set, "cordoned.log.dirs", "/elsewhere", request, "which is not one of log.dirs"),
                 arguments("1", set, "cordoned.log.dirs", "*,/data", request, "* alone means all"),
                 arguments("1", OpType.APPEND, "log.retention.ms", "5", Errors.INVALID_CONFIG, "append is not allowed"),
                 arguments("1", OpType.SUBTRACT, "no.such", "5", Errors.INVALID_CONFIG, "Unknown config name: no.such"),

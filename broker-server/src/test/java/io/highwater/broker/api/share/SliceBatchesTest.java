@@ -15,6 +15,8 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class SliceBatchesTest {
@@ -36,6 +38,7 @@ class SliceBatchesTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows cuts no mapped file")
     void aFileThatIsCutWithinABatchDoesNotKillTheProcess(@TempDir Path directory) throws IOException {
         try (FileChannel file = FileChannel.open(directory.resolve("segment"), CREATE, READ, WRITE)) {
             int sizeBytes = file.write(batches(2));
