@@ -30,7 +30,7 @@ class ManualNamesTest {
     /** Files, loggers, hosts, and the properties of Linux, of Java, of frameworks and of Kubernetes. */
     private static final Pattern NO_SETTING = Pattern.compile(
             "(io|org|java|net|networkaddress|quarkus|spring|image|spec)\\..*|.*\\.(properties|json|txt|md|js|ya?ml|xml|pem|p12|sh"
-                    + "|jar|log|metadata|logger|service|version|tmp|internal|mjs|jsa|com|kafka|local)|backup\\.restore");
+                    + "|jar|log|metadata|logger|service|version|tmp|internal|mjs|jsa|com|kafka|local)|backup\\.restore|aux\\.x");
 
     /** Settings of S3 and of plugins, of Kafka's libraries, and of Kafka before 4.0. */
     private static final List<String> OTHER_NAMES =
