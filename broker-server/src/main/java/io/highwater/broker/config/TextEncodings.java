@@ -21,7 +21,8 @@ public final class TextEncodings {
     public static BufferedReader lines(InputStream content) throws IOException {
         byte[] head = content.readNBytes(2);
         InputStream all = new SequenceInputStream(new ByteArrayInputStream(head), content);
-        if (head.length == 2 && utf16(head[0], head[1]) != null) {
+        // Two zeros begin no text, but a record with a schema id.
+        if (head.length == 2 && (head[0] | head[1]) != 0 && utf16(head[0], head[1]) != null) {
             all = new ByteArrayInputStream(withoutUtf16(all.readAllBytes()));
         }
         return new BufferedReader(new InputStreamReader(all, StandardCharsets.UTF_8.newDecoder())) {

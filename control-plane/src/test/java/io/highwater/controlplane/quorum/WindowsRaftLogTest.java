@@ -78,7 +78,7 @@ class WindowsRaftLogTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"0.log", "0.index", "0.timeindex", "3-0000000001.checkpoint"})
-    @EnabledOnOs(OS.WINDOWS)
+    @EnabledOnOs(value = OS.WINDOWS, disabledReason = "only on Windows")
     void nothingExpiresWhileAnotherProgramReads(String name) throws IOException {
         Closeable reader =
                 new FileInputStream(directory.resolve("0".repeat(19) + name).toFile());

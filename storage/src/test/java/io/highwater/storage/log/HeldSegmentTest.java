@@ -14,7 +14,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("long")
-@EnabledOnOs(OS.WINDOWS)
+@EnabledOnOs(value = OS.WINDOWS, disabledReason = "only on Windows")
 class HeldSegmentTest {
     @Test
     void retentionReturnsToASegmentThatAnotherProgramHasHeld(@TempDir Path directory) throws IOException {

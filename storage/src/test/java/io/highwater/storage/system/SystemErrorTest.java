@@ -64,7 +64,7 @@ class SystemErrorTest {
     }
 
     @Test
-    @EnabledOnOs(OS.WINDOWS)
+    @EnabledOnOs(value = OS.WINDOWS, disabledReason = "only on Windows")
     void aFileThatIsBeingReadIsInUse() throws IOException {
         Path file = Files.createFile(directory.resolve("file"));
         Closeable reader = new FileInputStream(file.toFile());

@@ -67,7 +67,13 @@ public final class BackgroundNodes {
 
     public void stopAll() throws IOException, InterruptedException {
         for (var node : running().entrySet()) {
-            processes.askToStop(folder.node(node.getKey()), node.getValue());
+            try {
+                processes.askToStop(folder.node(node.getKey()), node.getValue());
+            } catch (IOException e) {
+                if (node.getValue().isAlive()) {
+                    throw e;
+                }
+            }
         }
         // When all controllers stop together, the last one has no quorum for a clean shutdown and may not end.
         if (!Polling.until(MAX_CLEAN_DOWN, () -> running().isEmpty())) {
