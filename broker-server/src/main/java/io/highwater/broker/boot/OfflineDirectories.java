@@ -52,7 +52,7 @@ public record OfflineDirectories(NodeSettings usable, Map<Path, String> causes) 
     public List<String> sentences() {
         return causes.values().stream()
                 .map(cause -> cause + ". The node runs without it, and its replicas are offline. Repair it and restart;"
-                        + " to copy them to the other disks instead, take it out of log.dirs")
+                        + " if it is lost, take it out of log.dirs, and what other brokers have is copied again")
                 .toList();
     }
 

@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -19,10 +20,10 @@ public final class TextEncodings {
 
     /** For {@link BufferedReader#readLine}, which refuses other encodings. Only UTF-16 is held in memory as a whole. */
     public static BufferedReader lines(InputStream content) throws IOException {
-        byte[] head = content.readNBytes(2);
+        byte[] head = content.readNBytes(4);
         InputStream all = new SequenceInputStream(new ByteArrayInputStream(head), content);
-        // Two zeros begin no text, but a record with a schema id.
-        if (head.length == 2 && (head[0] | head[1]) != 0 && utf16(head[0], head[1]) != null) {
+        // Four zeros begin no text, but a record with a schema id.
+        if (head.length >= 2 && !Arrays.equals(head, new byte[4]) && utf16(head[0], head[1]) != null) {
             all = new ByteArrayInputStream(withoutUtf16(all.readAllBytes()));
         }
         return new BufferedReader(new InputStreamReader(all, StandardCharsets.UTF_8.newDecoder())) {

@@ -71,8 +71,8 @@ public record Condition(String cause, String subject, String severity, String te
                 "DIRECTORY_OFFLINE",
                 "log directory " + directory,
                 "log directory " + Phrases.quoted(directory) + " has failed",
-                "The broker's log has the cause. Its replicas stay offline until the broker restarts with the disk repaired,"
-                        + " replaced, or taken out of log.dirs.");
+                "The broker's log has the cause. Repair the disk and restart. If it is lost, replace it or take it out of"
+                        + " log.dirs: only what other brokers have is copied again.");
     }
 
     /** Another broker runs, and does not take the user or the password of this one. */
