@@ -33,8 +33,8 @@ public class ThreadlessPool extends ScheduledThreadPoolExecutor {
             BlockingQueue<Runnable> queue,
             ThreadFactory factory,
             RejectedExecutionHandler onRejected) {
-        this(max, factory);
-        setRejectedExecutionHandler(onRejected);
+        super(1, onRejected);
+        lane = new Tasks.Lane(max == 1);
     }
 
     @Override
