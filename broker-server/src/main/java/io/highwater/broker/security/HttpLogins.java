@@ -143,14 +143,17 @@ public final class HttpLogins implements AutoCloseable {
             }
             Map<String, Object> own = ListenerConfigs.of(entry.getValue(), each.name());
             List<String> wanted = passwordMechanisms(own, scram);
-            if (!takesPlain.test(each)) {
-                wanted.remove("PLAIN");
-            }
             if (!wanted.isEmpty()) {
                 own.put(BrokerSecurityConfigs.SASL_ENABLED_MECHANISMS_CONFIG, wanted);
                 SaslLogins logins = logins(each, own, users, tokens);
 
-                wanted.forEach(mechanism -> found.add(new Mechanism(logins, mechanism)));
+                List<String> used = wanted.stream()
+                        .filter(name -> !name.equals("PLAIN") || takesPlain.test(each))
+                        .toList();
+                used.forEach(mechanism -> found.add(new Mechanism(logins, mechanism)));
+                if (used.isEmpty()) {
+                    logins.close(); // its settings have been checked all the same
+                }
             }
         }
     }

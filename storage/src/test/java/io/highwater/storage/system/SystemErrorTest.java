@@ -44,7 +44,7 @@ class SystemErrorTest {
                 "sh",
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-cp",
-                System.getProperty("java.class.path"),
+                copyOfClasses() + ":" + System.getProperty("java.class.path"),
                 Failures.class.getName());
         command.environment().keySet().removeIf(name -> name.matches("LANG.*|LC_.*"));
         command.environment().putAll(Map.of("LOCPATH", directory.toString(), variable, language));
@@ -56,6 +56,22 @@ class SystemErrorTest {
         assertThat(printed.lines().map(line -> line.substring(0, line.indexOf(']') + 1)))
                 .as(printed)
                 .containsExactly("[DISK_FULL]", "[INPUT_OUTPUT]", "[CONNECTION_REFUSED]", "[]", "[PROCESS_LIMIT]");
+    }
+
+    /** With only LC_MESSAGES, a JVM finds no class in a clone whose path has an accent. */
+    private Path copyOfClasses() throws Exception {
+        String name = SystemError.class.getPackageName().replace('.', '/');
+        Path copy = Files.createDirectories(directory.resolve("classes").resolve(name));
+        for (Class<?> type : List.of(SystemError.class, Failures.class)) {
+            Path root = Path.of(
+                    type.getProtectionDomain().getCodeSource().getLocation().toURI());
+            try (var files = Files.newDirectoryStream(root.resolve(name), "[A-Z]*.class")) {
+                for (Path file : files) {
+                    Files.copy(file, copy.resolve(file.getFileName()));
+                }
+            }
+        }
+        return directory.resolve("classes");
     }
 
     @Test
