@@ -39,7 +39,6 @@ final class LoneBroker {
             throw new InvalidSettingException(ZooKeeperSettings.CONNECT, several.get());
         }
         several.ifPresent(advice -> notes.add("warning: each broker is a cluster of its own, although " + advice));
-        settings.keySet().removeIf(name -> name.startsWith("zookeeper."));
         takeValuesOfKafka3();
         addController();
     }

@@ -57,6 +57,11 @@ class LoneBrokerTest {
     }
 
     @Test
+    void theZooKeeperStaysNamedForTheLogLineThatTestContainersAwait() throws IOException {
+        assertThat(load().raw()).containsKey("zookeeper.connect");
+    }
+
+    @Test
     void noClientGainsARight() throws IOException {
         assertThat(load(ACLS, "super.users=User:admin").raw().get("super.users"))
                 .matches("User:admin;User:node-[-0-9a-f]{36}");
