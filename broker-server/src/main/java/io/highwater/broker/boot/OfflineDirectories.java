@@ -19,7 +19,8 @@ import java.util.stream.Stream;
 
 /**
  * The log directories without which a node starts, because it cannot use them. Never that of the metadata log, nor the
- * last one, nor any at a first start: then {@link StartChecks} refuses the start. Blocks on the disks.
+ * last one, nor any at a first start: the start refuses these, or formats them if they are only missing. Blocks on the
+ * disks.
  *
  * @param usable the settings without them
  * @param causes a sentence for each

@@ -56,6 +56,17 @@ class VoterAddressesIT {
         }
     }
 
+    @Test
+    void aSingleVoterThatAdvertisesAnotherPortFindsItself() {
+        try (ProcessCluster cluster = ProcessCluster.in(directory).build()) {
+            cluster.node(1)
+                    .addSettings("advertised.listeners=PLAINTEXT://" + cluster.address(1) + ",CONTROLLER://" + nowhere);
+            cluster.start();
+
+            assertServes(cluster);
+        }
+    }
+
     private static void assertServes(ProcessCluster cluster) {
         List<String> written = Clients.writeNumbered(cluster.servers(), "orders", 0, 3, Map.of());
         assertThat(Clients.readValues(cluster.servers(), "orders")).isEqualTo(written);

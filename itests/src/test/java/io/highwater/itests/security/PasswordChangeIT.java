@@ -57,7 +57,8 @@ class PasswordChangeIT {
 
     @Test
     void aPasswordThatWasChangedInPlaceIsNamed() throws Exception {
-        start(2, 1);
+        // can-stop speaks only of followers that are still in sync.
+        start(2, 1, "replica.lag.time.max.ms=3600000", "highwater.isr.disconnect.grace.ms=-1");
         alter(user("old", "changed"));
         cluster.admin()
                 .createTopics(List.of(new NewTopic("orders", Map.of(0, List.of(1, 2)))))
@@ -70,11 +71,12 @@ class PasswordChangeIT {
                 .doesNotContain("does not answer");
     }
 
-    private void start(int nodes, int controllers) throws Exception {
+    private void start(int nodes, int controllers, String... more) throws Exception {
         cluster = ProcessCluster.in(directory)
                 .nodes(Collections.nCopies(nodes, Program.HIGHWATER), controllers)
                 .listeners("PLAINTEXT", "INSIDE")
                 .http()
+                .settings(more)
                 .settings(logins("old", "old"), "highwater.cluster.id=" + ProcessCluster.CLUSTER_ID, """
                         listener.security.protocol.map=PLAINTEXT:PLAINTEXT,INSIDE:SASL_PLAINTEXT,CONTROLLER:SASL_PLAINTEXT
                         inter.broker.listener.name=INSIDE
