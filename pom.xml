@@ -296,18 +296,18 @@
 
     <kafka.version>4.4.0</kafka.version>
     <vertx.version>5.2.5</vertx.version>
-    <!-- Patch releases that are newer than those which Vert.x, Netty and Kafka name. -->
-    <jackson.version>2.21.10</jackson.version>
+    <!-- Releases that are newer than those which Vert.x, Netty and Kafka name. -->
+    <jackson.version>2.23.1</jackson.version>
     <tcnative.version>2.0.87.Final</tcnative.version>
-    <lz4.version>1.11.4</lz4.version>
+    <lz4.version>1.17.1</lz4.version>
     <snappy.version>1.1.10.12</snappy.version>
-    <zstd.version>1.5.7-29</zstd.version>
+    <zstd.version>1.6.0-3</zstd.version>
 
-    <slf4j.version>2.0.19</slf4j.version>
+    <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.8</logback.version>
     <jspecify.version>1.0.0</jspecify.version>
     <micrometer.version>1.18.0</micrometer.version>
-    <caffeine.version>3.2.4</caffeine.version>
+    <caffeine.version>3.3.1</caffeine.version>
     <jose4j.version>0.9.7</jose4j.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
     <!-- The test kit is compiled with it, and runs with Spring 5 to 7. -->
