@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -74,6 +75,19 @@ class DemoScriptTest {
 
         await().until(() -> running().isEmpty());
         assertThat(home.resolve("highwater-demo/node-2/broker.log")).exists();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"})
+    void theVariablesThatEachJvmReadsReachOnlyTheNodes(String name) throws Exception {
+        List<String> variables = new ArrayList<>(variables("DemoTraffic"));
+        variables.add(name + "=-Dfor.nodes");
+
+        Script demo = installation.echo(variables, "bin/highwater", "--base-port=" + BASE_PORT, "demo");
+
+        assertThat(demo.endsWith(1)).doesNotContain("for.nodes");
+        assertThat(home.resolve("highwater-demo/node-2/broker.log")).content().contains(name + ": -Dfor.nodes");
+        await().until(() -> running().isEmpty());
     }
 
     @Test

@@ -35,10 +35,21 @@ public final class JvmCommand {
         List<String> command = of("clients");
         command.addAll(List.of(QUICK_COMPILER, main.getName()));
         command.addAll(List.of(arguments));
-        return new ProcessBuilder(command)
+        return withUsersVariables(new ProcessBuilder(command))
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start();
+    }
+
+    /** Restores the variables with options that the launcher has kept from this JVM. */
+    static ProcessBuilder withUsersVariables(ProcessBuilder process) {
+        for (String name : List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS")) {
+            String options = process.environment().remove("FOR_NODES_" + name);
+            if (options != null) {
+                process.environment().put(name, options);
+            }
+        }
+        return process;
     }
 
     private static List<String> of(String purpose) throws IOException {
@@ -47,7 +58,7 @@ public final class JvmCommand {
             return ofThisJvm();
         }
         ProcessBuilder shell = new ProcessBuilder("bash", "-c", ". \"$0\"; print_jvm " + purpose, launcher);
-        ToolRun run = ToolRun.of(shell.redirectError(Redirect.INHERIT), "");
+        ToolRun run = ToolRun.of(withUsersVariables(shell).redirectError(Redirect.INHERIT), "");
         if (!run.succeeded()) {
             throw new StartRefusedException("the " + purpose + " are not started");
         }

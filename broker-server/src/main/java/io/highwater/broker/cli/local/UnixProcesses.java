@@ -23,7 +23,7 @@ final class UnixProcesses implements NodeProcesses {
         String script = "set -m; \"$@\" >> " + ClusterFolder.LOG + " 2>&1 < /dev/null & echo $! > " + PID;
         ProcessBuilder shell = new ProcessBuilder("bash", "-c", script, "bash").directory(node.toFile());
         shell.command().addAll(command);
-        ToolRun run = ToolRun.of(shell.redirectErrorStream(true), "");
+        ToolRun run = ToolRun.of(JvmCommand.withUsersVariables(shell).redirectErrorStream(true), "");
         if (!run.succeeded()) {
             throw new IOException(run.output().strip());
         }
