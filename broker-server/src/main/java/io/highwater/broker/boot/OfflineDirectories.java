@@ -18,9 +18,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The log directories without which a node starts, because it cannot use them. Never that of the metadata log, nor the
- * last one, nor any at a first start: the start refuses these, or formats them if they are only missing. Blocks on the
- * disks.
+ * The log directories without which a node starts, because it cannot use them. Never that of the metadata log, nor any
+ * at a first start: the start refuses these, or formats them if they are only missing. Blocks on the disks.
  *
  * @param usable the settings without them
  * @param causes a sentence for each
@@ -30,6 +29,7 @@ public record OfflineDirectories(NodeSettings usable, Map<Path, String> causes) 
      * Looks at each directory, and leaves it as it is.
      *
      * @param formats whether new directories are formatted before the start
+     * @throws StartRefusedException if none of several is left
      */
     public static OfflineDirectories of(NodeSettings settings, boolean formats) {
         List<Path> all = settings.logDirectories();
@@ -44,9 +44,11 @@ public record OfflineDirectories(NodeSettings usable, Map<Path, String> causes) 
         }
         List<Path> usable =
                 all.stream().filter(each -> !causes.containsKey(each)).toList();
-        return usable.isEmpty()
-                ? new OfflineDirectories(settings, Map.of())
-                : new OfflineDirectories(settings.withLogDirectories(usable), causes);
+        if (usable.isEmpty() && !causes.isEmpty()) {
+            throw new StartRefusedException("no log directory is left: " + String.join("; ", causes.values())
+                    + ". Repair them, or create empty ones if they are lost");
+        }
+        return new OfflineDirectories(settings.withLogDirectories(usable), causes);
     }
 
     /** For each directory the cause, the effect and the remedy. */

@@ -68,9 +68,13 @@ public final class StartChecks {
         } catch (StartRefusedException e) {
             findings.add(Reason.of(e));
         }
-        OfflineDirectories offline = OfflineDirectories.of(Node.settings(config), formats);
-        notLoaded.addAll(offline.sentences());
-        findings.addAll(ofDirectories(config, offline.usable(), formats, voters, notLoaded));
+        try {
+            OfflineDirectories offline = OfflineDirectories.of(Node.settings(config), formats);
+            notLoaded.addAll(offline.sentences());
+            findings.addAll(ofDirectories(config, offline.usable(), formats, voters, notLoaded));
+        } catch (StartRefusedException e) {
+            findings.add(Reason.of(e));
+        }
         if (findings.isEmpty()) { // otherwise a node may be writing it
             NodeFormat.findMetadataDamage(Node.settings(config)).ifPresent(findings::add);
         }

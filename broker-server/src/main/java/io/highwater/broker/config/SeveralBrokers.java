@@ -26,7 +26,8 @@ final class SeveralBrokers {
         return sign(given)
                 .map(sign -> sign + " suggests several brokers, which cannot find each other without ZooKeeper."
                         + " In place of KAFKA_ZOOKEEPER_CONNECT, give each these variables, with every broker among the voters"
-                        + " (also if there is only one): " + String.join(" ", variables(given)));
+                        + " (also if there is only one), and with KAFKA_CFG_ for KAFKA_ if the others begin so: "
+                        + String.join(" ", variables(given)));
     }
 
     private static Optional<String> sign(Map<String, String> given) {

@@ -156,8 +156,8 @@ final class ImageApplier {
             recoveries.forget(replica);
         } else if (partition != null && !partition.isGone()) {
             roles.give(partition, view);
-        } else if (partition == null && isLeftOut(view, replica)) {
-            map.putOffline(name, view.topicId(), "its log directory is offline");
+        } else if (partition == null && (leftOut.contains(replica) || mayBeLeftOut(view, replica))) {
+            leaveOut(view, replica);
         } else if (!recoveries.advance(view)) {
             if (partition == null) {
                 open(view, replica);
@@ -167,20 +167,22 @@ final class ImageApplier {
         }
     }
 
-    private boolean isLeftOut(PartitionView view, TopicIdPartition replica) {
-        if (store.isStarting()
+    private boolean mayBeLeftOut(PartitionView view, TopicIdPartition replica) {
+        return store.isStarting()
                 && !directories.leftOut().isEmpty()
                 && directories.ofClosedLog(replica) == null
                 && !exchange.hasOldLog(view.topicPartition())
-                && OpeningRules.mayBeInUnusableDirectory(descriptions.of(view))) {
-            leftOut.add(replica);
-            ReplicaMetadata.Directory known = placement.directoryOf(view);
-            if (known == ReplicaMetadata.Directory.PRESENT || known == ReplicaMetadata.Directory.UNASSIGNED) {
-                // Otherwise the controller would elect it.
-                services.controller().assignDirectory(view.topicId(), view.index(), PartitionView.LOST_DIRECTORY);
-            }
+                && OpeningRules.mayBeInUnusableDirectory(descriptions.of(view));
+    }
+
+    private void leaveOut(PartitionView view, TopicIdPartition replica) {
+        ReplicaMetadata.Directory known = placement.directoryOf(view);
+        if (leftOut.add(replica)
+                && (known == ReplicaMetadata.Directory.PRESENT || known == ReplicaMetadata.Directory.UNASSIGNED)) {
+            // Otherwise the controller would elect it.
+            services.controller().assignDirectory(view.topicId(), view.index(), PartitionView.LOST_DIRECTORY);
         }
-        return leftOut.contains(replica);
+        map.putOffline(view.topicPartition(), view.topicId(), "its log directory is offline");
     }
 
     private void open(PartitionView view, TopicIdPartition replica) {

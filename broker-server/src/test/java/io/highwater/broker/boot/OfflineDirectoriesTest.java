@@ -76,7 +76,23 @@ class OfflineDirectoriesTest {
 
         settings.put("metadata.log.dir", first.toString());
         settings.put("log.dirs", second + "," + second.resolve("inside"));
-        assertThat(look(false).causes()).isEmpty();
+        assertThatThrownBy(() -> look(false)).hasMessageContaining("no log directory is left");
+    }
+
+    @Test
+    void allThatAreMissingBesideTheMetadataAreNewOnlyAfterTheOperatorHasCreatedThem() throws IOException {
+        Path disks = first.resolveSibling("disks");
+        settings.put("metadata.log.dir", first.toString());
+        settings.put("log.dirs", disks.resolve("a") + "," + disks.resolve("b"));
+        Broker.format(config());
+        look(false).remember();
+        FileTree.delete(disks);
+
+        assertThatThrownBy(() -> Broker.format(config())).hasMessageContainingAll("a is missing", "b is missing");
+        assertThat(disks).doesNotExist();
+
+        Files.createDirectories(disks.resolve("a"));
+        assertThat(look(false).usable().logDirectories()).containsExactly(disks.resolve("a"));
     }
 
     @Test

@@ -19,6 +19,8 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.DescribeLogDirsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.junit.jupiter.api.Tag;
@@ -158,8 +160,19 @@ class UnusableDirectoryIT {
 
     private boolean starts() {
         node.start();
-        await().until(() -> !node.isRunning() || node.consoleSinceStart().contains("Kafka Server started"));
+        await().ignoreException(ExecutionException.class).until(() -> !node.isRunning() || serves());
         return node.isRunning();
+    }
+
+    /** Kafka logs only warnings here. */
+    private boolean serves() throws Exception {
+        return IS_OURS
+                ? node.consoleSinceStart().contains("Kafka Server started")
+                : cluster.admin()
+                        .describeLogDirs(List.of(ID), new DescribeLogDirsOptions().timeoutMs(2000))
+                        .allDescriptions()
+                        .get()
+                        .containsKey(ID);
     }
 
     private void assertWhole(String topic) {
