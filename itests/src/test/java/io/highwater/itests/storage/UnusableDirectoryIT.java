@@ -45,8 +45,8 @@ class UnusableDirectoryIT {
         UNREADABLE( // also for root
                 "cd \"$0/data\" && mv meta.properties .. && mkdir meta.properties",
                 "cd \"$0/data\" && rmdir meta.properties && mv ../meta.properties ."),
-        READ_ONLY("mount -o remount,ro \"$0\"", "mount -o remount,rw \"$0\""),
-        FULL("rm -f \"$0/data/.highwater-headroom\"; ! cat /dev/zero > \"$0/other\"", "rm \"$0/other\"");
+        FULL("rm -f \"$0/data/.highwater-headroom\"; ! cat /dev/zero > \"$0/other\"", "rm \"$0/other\""),
+        READ_ONLY("mount -o remount,ro \"$0\"", "mount -o remount,rw \"$0\"");
 
         final String begin;
         final String end;
