@@ -119,7 +119,7 @@ function lineOf(topic, record) {
  * @param {import('./api.js').Part} part
  */
 function exactly(part) {
-  if (part === null || part.binary) {
+  if (part === null || part.binary || part.note) {
     return part && { base64: part.base64 };
   }
   try {

@@ -51,6 +51,11 @@ public final class RecordPreviews {
         boolean mayFind(byte[] window, int length);
 
         Optional<RecordPreview.Excerpt> find(RecordPreview.Part part, byte[] window, int length);
+
+        /** The one for the value of the header whose name ends with this window. Must allocate nothing. */
+        default Finder afterName(byte[] window, int length) {
+            return this;
+        }
     }
 
     /**
@@ -159,9 +164,13 @@ public final class RecordPreviews {
         value.read(input, end, limits.valueBytes, -1);
         int headerCount = input.varint();
         int room = limits.headerBytes;
+        int nameBytes = 0;
         for (long i = 0; i < 2L * headerCount; i++) {
             PartReader reader = headers[(int) Math.min(i, headers.length - 1)];
+            reader.finder =
+                    i % 2 == 0 || reader.ofField == null ? reader.ofField : reader.ofField.afterName(window, nameBytes);
             room = Math.max(0, room - reader.read(input, end, Math.max(MIN_KEPT_BYTES, room), (int) (i / 2)));
+            nameBytes = reader.filled;
         }
         return headerCount;
     }
@@ -184,7 +193,8 @@ public final class RecordPreviews {
     /** Searches all of one part of each record, and keeps its beginning until the next record. */
     private final class PartReader extends OutputStream {
         private final Field field;
-        private final @Nullable Finder finder;
+        private final @Nullable Finder ofField;
+        private @Nullable Finder finder;
         private ByteBuffer start = ByteBuffer.allocate(0);
 
         /** Negative for null. */
@@ -197,7 +207,8 @@ public final class RecordPreviews {
 
         PartReader(Field field) {
             this.field = field;
-            this.finder = filter.fields.contains(field) ? filter.finder : null;
+            this.ofField = filter.fields.contains(field) ? filter.finder : null;
+            this.finder = ofField;
         }
 
         /** Returns how many bytes it has kept. */

@@ -63,7 +63,7 @@ final class PartFinder implements RecordPreviews.Finder {
     public Optional<Excerpt> find(Part part, byte[] window, int length) {
         String stored = new String(window, 0, length, UTF_8);
         Optional<Excerpt> found = PartText.beginsAsJson(part)
-                ? find(inJson, PartText.visible(PartText.respelled(stored))).or(() -> find(inText, stored))
+                ? find(inJson, json(part, window, length)).or(() -> find(inText, stored))
                 : find(inText, stored);
         if (found.isPresent() || !isAsShown) {
             return found;
@@ -74,6 +74,12 @@ final class PartFinder implements RecordPreviews.Finder {
         }
         String shown = PartText.visible(PartText.decoded(ByteBuffer.wrap(window, 0, length), true));
         return shown.equals(stored) ? Optional.empty() : find(inText, shown);
+    }
+
+    /** Without the id of its schema. What that cuts from a later window was in the one before. */
+    private static String json(Part part, byte[] window, int length) {
+        int begin = PartText.bytesBeforeJson(part);
+        return PartText.visible(PartText.respelled(new String(window, begin, length - begin, UTF_8)));
     }
 
     private Optional<Excerpt> find(Spellings wanted, String text) {

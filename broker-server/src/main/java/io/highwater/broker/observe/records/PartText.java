@@ -47,6 +47,20 @@ final class PartText {
         return JSON_START.matcher(ISO_8859_1.decode(head(part))).lookingAt();
     }
 
+    /** How many bytes of a schema's id stand before an object or array of JSON; 0 for all other parts. */
+    static int bytesBeforeJson(Part part) {
+        ByteBuffer head = head(part);
+        if (head.limit() < SCHEMA_FRAME_BYTES + "{}".length()
+                || head.get(0) != 0
+                || head.getInt(1) <= 0
+                || part.sizeBytes() == Long.BYTES) {
+            return 0;
+        }
+        Part rest = new Part(head.position(SCHEMA_FRAME_BYTES).slice(), part.sizeBytes() - SCHEMA_FRAME_BYTES);
+        // In Avro, a quote or a space is the length of a string.
+        return "{[".indexOf(rest.start().get(0)) >= 0 && beginsAsJson(rest) && !isBinary(rest) ? SCHEMA_FRAME_BYTES : 0;
+    }
+
     /** What binary data may mean: the number that they spell, or their schema. Empty if neither. */
     static String note(Part part) {
         ByteBuffer head = head(part);

@@ -59,8 +59,11 @@ public record RecordQuery(int firstPartition, int lastPartition, Origin origin, 
      */
     public record Wanted(String text, Scope scope, Matching matching, long untilMs) {
         RecordPreviews.Filter asFilter() {
-            return new RecordPreviews.Filter(
-                    text.isEmpty() ? null : new PartFinder(text, matching), scope.fields(), untilMs);
+            return new RecordPreviews.Filter(text.isEmpty() ? null : finder(), scope.fields(), untilMs);
+        }
+
+        private RecordPreviews.Finder finder() {
+            return matching == Matching.STORED ? new PartFinder(text, matching) : new PastedFinder(text, matching);
         }
     }
 

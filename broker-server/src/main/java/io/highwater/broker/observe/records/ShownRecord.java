@@ -104,12 +104,13 @@ public record ShownRecord(
         }
         byte[] bytes = Utils.toArray(part.start());
         String base64 = Base64.getEncoder().encodeToString(bytes);
-        if (PartText.isBinary(part)) {
+        int idBytes = PartText.bytesBeforeJson(part);
+        if (idBytes == 0 && PartText.isBinary(part)) {
             return new Shown(
                     PartText.hex(bytes, bytes.length), part.sizeBytes(), isCut, true, PartText.note(part), base64);
         }
-        String text = PartText.decoded(part.start(), isCut);
+        String text = PartText.decoded(part.start().duplicate().position(idBytes), isCut);
         String shown = PartText.visible(PartText.beginsAsJson(part) ? PartText.respelled(text) : text);
-        return new Shown(shown, part.sizeBytes(), isCut, false, "", base64);
+        return new Shown(shown, part.sizeBytes(), isCut, false, idBytes == 0 ? "" : PartText.note(part), base64);
     }
 }

@@ -9,6 +9,7 @@ import io.highwater.storage.validation.RecordPreviews;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
@@ -138,7 +139,16 @@ class PartFinderTest {
         {"name":"Müller"}                      | MÜLLER                 | SHOWN_IN_ANY_CASE
         {"name":"Mu\\u0308ller"}               | Müller                 | SHOWN
         {"name":"AnnaBerg"}                    | Anna Berg              |
-        {"name":"Bergen"}                      | 'Berg '                |
+        {"name":"Bergen"}                      | 'Berg '                | SHOWN
+        order-42                               | "order-42",            | SHOWN
+        order-421                              | "order-42",            |
+        the number 5 is alive                  | number 6 is alive      |
+        0x00000000117b2261223a317d             | schema id 17 · {"a":1} | SHOWN
+        0x00000000117b2261223a317d             | schema id 17 { "a": 1  | SHOWN
+        0x00000000117b2261223a317d             | schema id 1 · {"a":1}  |
+        0x00000000117b2261223a317d             | 11 7b 22               | SHOWN
+        0x00ff4142                             | 0010  ff 41 42   .AB   | SHOWN
+        order-42                               | order… (1.2 KiB in all)| SHOWN
         [1,2]                                  | 12                     |
         order-0042                             | ORDER-0042             | SHOWN_IN_ANY_CASE
         a,b                                    | a, b                   |
@@ -160,6 +170,74 @@ class PartFinderTest {
             assertThat(finds(text, matching, bytes))
                     .as(matching.name())
                     .isEqualTo(first != null && matching.compareTo(first) >= 0);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        application/json | application/json       | json
+        a=b: c           | a=b: c                 | b: c
+        21               | "21"                   | 1
+        {"a":1}          | { "a": 1 }             | { "a": 2 }
+        0x00000003       | number 3 · 00 00 00 03 | number 4 · 00 00 00 04
+        0x00000003       | 3                      | 4
+        ''               | (empty)                | (null)
+                         | (null)                 | (empty)
+        any              | ''                     | other
+        """)
+    void aPastedHeaderIsFoundByItsOwnNameAndValue(String stored, String shown, String other) throws IOException {
+        byte[] value = stored == null
+                ? null
+                : stored.startsWith("0x") ? HexFormat.of().parseHex(stored.substring(2)) : stored.getBytes(UTF_8);
+        for (String name : List.of("content-type", "urn:größe")) {
+            for (int index : List.of(0, 15, 16, 19)) {
+                Header[] headers = new Header[20];
+                Arrays.fill(headers, new RecordHeader("h", other.getBytes(UTF_8)));
+                headers[index] = new RecordHeader(name, value);
+                SimpleRecord record = new SimpleRecord(0, null, new byte[0], headers);
+                for (String line : List.of("%s: %s", "%s:%s", "%s=%s", " %s = %s\r\n", "\u200b\"%s\": %s\u00a0")) {
+                    String pasted = line.formatted(name, shown);
+                    assertThat(search(pasted, Matching.SHOWN, record))
+                            .as(pasted)
+                            .map(each -> each.match().header())
+                            .containsExactly(index);
+                    assertThat(search(
+                                    line.formatted(name.replace('n', 'N'), shown), Matching.SHOWN_IN_ANY_CASE, record))
+                            .hasSize(1);
+                    assertThat(search(line.formatted(name.replace('n', 'N'), shown), Matching.SHOWN, record))
+                            .isEmpty();
+                    assertThat(search(line.formatted(name, other), Matching.SHOWN, record))
+                            .as(pasted)
+                            .isEmpty();
+                }
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        {"item":"Öl"}      | true
+        [1, 2]             | true
+        {}                 | true
+        [12                | false
+        {                  | false
+        "a string of Avro! | false
+        """)
+    void onlyJsonBehindASchemaIdIsShownAsText(String payload, boolean isJson) throws IOException {
+        for (int id : new int[] {7, '\n', '\\', 200, 100_001}) {
+            byte[] text = payload.getBytes(UTF_8);
+            byte[] value = ByteBuffer.allocate(5 + text.length)
+                    .put((byte) 0)
+                    .putInt(id)
+                    .put(text)
+                    .array();
+
+            assertThat(shown(value).text())
+                    .isEqualTo(isJson ? payload : HexFormat.ofDelimiter(" ").formatHex(value));
+            assertThat(shown(value).note()).endsWith("schema id " + id);
+            assertThat(shown(value).base64()).asBase64Decoded().isEqualTo(value);
+            assertThat(finds(shown(value).note() + " · " + shown(value).text(), Matching.SHOWN, value))
+                    .isTrue();
         }
     }
 
