@@ -44,7 +44,9 @@ class WhyGapsTest {
     void anAnswerNamesTheBrokersThatCannotBeAsked() throws Exception {
         WhyReport report = await(why.topic("orders", () -> false));
 
-        assertThat(report.summary()).isEqualTo("Topic \"orders\" has 1 partition. No group is known to read it.");
+        assertThat(report.summary())
+                .isEqualTo(
+                        "Topic \"orders\" has 1 partition. The brokers that have answered know no group that reads it.");
         assertThat(report.gaps())
                 .satisfiesExactly(
                         gap -> assertThat(gap).contains("Broker 2 cannot be asked: it is a Kafka broker"),

@@ -1,5 +1,7 @@
 package io.highwater.replication;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * What the leader knows about one follower from its fetches. Owned by a {@link LeaderReplica}.
  *
@@ -32,6 +34,7 @@ final class FollowerProgress {
     private long leaderEndAtPreviousFetch = UNKNOWN;
     private long previousFetchAtMs = LONG_AGO;
     private long caughtUpAtMs = LONG_AGO;
+    private @Nullable LagMarks lagMarks;
     private final DisconnectGrace disconnectGrace = new DisconnectGrace();
 
     FollowerProgress(int replicaId) {
@@ -76,6 +79,7 @@ final class FollowerProgress {
         leaderEndAtPreviousFetch = Math.max(leaderEnd, leaderEndAtPreviousFetch);
         previousFetchAtMs = nowMs;
         wasRemoved = false;
+        lagMarks = inMaximalSet ? null : LagMarks.next(lagMarks, leaderEnd - fetchOffset, nowMs);
     }
 
     void skipTime(long skippedMs) {
@@ -160,7 +164,13 @@ final class FollowerProgress {
 
     FollowerView view(long leaderEnd, long nowMs) {
         long lagMs = logEndOffset == leaderEnd ? 0 : ageMs(caughtUpAtMs, nowMs);
-        return new FollowerView(replicaId, logStartOffset, logEndOffset, lagMs, ageMs(previousFetchAtMs, nowMs));
+        return new FollowerView(
+                replicaId,
+                logStartOffset,
+                logEndOffset,
+                lagMs,
+                ageMs(previousFetchAtMs, nowMs),
+                lagMarks == null || inMaximalSet ? null : lagMarks.trend(leaderEnd - logEndOffset, nowMs));
     }
 
     private static long ageMs(long sinceMs, long nowMs) {

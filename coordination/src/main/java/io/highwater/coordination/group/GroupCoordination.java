@@ -247,7 +247,8 @@ public final class GroupCoordination extends Coordinator<GroupCoordinatorService
                 config,
                 new GroupConfigManager(config, settings.shareGroups()),
                 new GroupCoordinatorMetrics(groupCounts, registry()),
-                Plugin.wrapInstance(topicFilter, null, ""));
+                Plugin.wrapInstance(topicFilter, null, ""),
+                tombstones -> history.onExpired(tombstones, config.offsetsRetentionMs()));
         GroupCoordinatorService service = new GroupEngine(
                         nodeId, shared, newTimer(), new GroupCoordinatorRuntimeMetrics(registry()))
                 .service(

@@ -29,7 +29,9 @@ public enum GroupCause {
     READING_BEGAN,
 
     /** An event that is not counted: a tool has reset the offsets. */
-    OFFSETS_SET;
+    OFFSETS_SET,
+    /** An event that is not counted, and the only one that stays when its group goes with it. */
+    OFFSETS_EXPIRED;
 
     /** Whether the metrics count events with this cause. */
     public boolean isCounted() {

@@ -6,6 +6,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -27,6 +29,7 @@ import org.apache.kafka.common.requests.StreamsGroupHeartbeatResponse;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorLoader;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
 import org.apache.kafka.coordinator.common.runtime.PartitionWriter;
+import org.apache.kafka.coordinator.group.generated.OffsetCommitKey;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.image.TopicsImage;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +42,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class GroupHistory {
     private static final Logger LOG = LoggerFactory.getLogger(GroupHistory.class);
+
+    /** More groups that expire at once in one partition get no event. */
+    private static final int MAX_EXPIRED_GROUPS = 100;
 
     private final int nodeId;
     private final TrackingContext context;
@@ -160,6 +166,31 @@ public final class GroupHistory {
                 tracked.onRecords(records, false);
             }
         });
+    }
+
+    /** The coordinator has written these tombstones for offsets and groups that were not used. */
+    public void onExpired(List<CoordinatorRecord> tombstones, long retentionMs) {
+        Map<String, Set<String>> topicsByGroup = new HashMap<>();
+        for (CoordinatorRecord each : tombstones) {
+            if (each.key() instanceof OffsetCommitKey key) {
+                topicsByGroup
+                        .computeIfAbsent(key.group(), group -> new TreeSet<>())
+                        .add(Phrases.quoted(key.topic()));
+            }
+        }
+        topicsByGroup.entrySet().stream()
+                .limit(MAX_EXPIRED_GROUPS)
+                .forEach(each -> events().add(new GroupEvent(
+                        context.wallMs().getAsLong(),
+                        each.getKey(),
+                        false,
+                        GroupCause.OFFSETS_EXPIRED,
+                        null,
+                        -1,
+                        "its offsets in " + Phrases.list(each.getValue())
+                                + " expired, because it had not used them for offsets.retention.minutes ("
+                                + Phrases.duration(retentionMs)
+                                + "). Without an offset, a consumer follows its auto.offset.reset")));
     }
 
     // -- requests

@@ -16,10 +16,15 @@ import org.jspecify.annotations.Nullable;
  * Says when retention and compaction remove the records of one log, and what they wait for. Pure.
  *
  * @param checkEveryMs {@code log.retention.check.interval.ms}
+ * @param isHeld whether the first segment has records above the high watermark, which retention never deletes
  */
-record CleanupSentences(ReplicaState state, LogSettings settings, LogAges ages, long checkEveryMs, long nowMs) {
+record CleanupSentences(
+        ReplicaState state, LogSettings settings, LogAges ages, boolean isHeld, long checkEveryMs, long nowMs) {
     /** The clock of a producer may be ahead by this much without a word. */
     private static final long MAX_SKEW_MS = 10_000;
+
+    /** The rank of a log that only grows. */
+    private static final long HELD = Long.MAX_VALUE - 1;
 
     @Nullable
     Sentence deletion() {
@@ -44,7 +49,7 @@ record CleanupSentences(ReplicaState state, LogSettings settings, LogAges ages, 
         }
         String limit = "Its retention.ms is " + duration(limitMs)
                 + (settings.compaction().compact() ? "." : ", and it is not compacted.");
-        if (state.logStartOffset() >= state.highWatermark()) {
+        if (state.logStartOffset() >= state.logEndOffset()) {
             return new Sentence(-1, limit);
         }
         long ageMs = oldestMs < 0 ? 0 : Math.max(0, nowMs - oldestMs);
@@ -63,7 +68,7 @@ record CleanupSentences(ReplicaState state, LogSettings settings, LogAges ages, 
                             + " that lies " + duration(-idleMs) + " in the future. Check the producers' clocks.");
         }
         if (idleMs > limitMs) {
-            return new Sentence(ageMs, limit + oldest + " are " + atNextCheck());
+            return new Sentence(isHeld ? HELD : ageMs, limit + oldest + " are " + atNextCheck());
         }
         String when = " can be deleted in " + duration(limitMs - Math.max(0, idleMs))
                 + (ages.first().isActive() ? ", if nothing more is written." : ".");
@@ -91,7 +96,7 @@ record CleanupSentences(ReplicaState state, LogSettings settings, LogAges ages, 
                     : " Only whole segments are deleted, and the first one stays until the others reach that size."
                             + rollRule();
         }
-        return new Sentence(bytes, text);
+        return new Sentence(isHeld && bytes - ages.first().sizeBytes() >= limitBytes ? HELD : bytes, text);
     }
 
     /**
@@ -134,6 +139,13 @@ record CleanupSentences(ReplicaState state, LogSettings settings, LogAges ages, 
     }
 
     private String atNextCheck() {
+        if (isHeld) {
+            return "kept, because retention waits for the high watermark, which is at offset " + state.highWatermark()
+                    + " of " + state.logEndOffset() + "."
+                    + (state.isUnderMinIsr()
+                            ? " That moves only when min.insync.replicas are in sync again, so writes with acks=0 or 1 can fill the disk."
+                            : "");
+        }
         return "due for deletion. The broker checks that every " + duration(checkEveryMs)
                 + " (log.retention.check.interval.ms).";
     }

@@ -86,8 +86,15 @@ public final class LogOutlines {
         if (ages == null) {
             return null;
         }
+        boolean isHeld = state.highWatermark() < state.logEndOffset()
+                && partition.log().segmentBaseOffset(state.highWatermark()) <= state.logStartOffset();
         var sentences = new CleanupSentences(
-                state, partition.log().settings(), ages, config.getLong("log.retention.check.interval.ms"), nowMs);
+                state,
+                partition.log().settings(),
+                ages,
+                isHeld,
+                config.getLong("log.retention.check.interval.ms"),
+                nowMs);
         long oldestMs = partition.reads().timestampAt(state.logStartOffset());
         return new LogOutline(
                 ages.writtenMs() < 0 ? -1 : Math.max(0, nowMs - ages.writtenMs()),

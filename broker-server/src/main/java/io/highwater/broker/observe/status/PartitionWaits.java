@@ -11,6 +11,7 @@ import io.highwater.coordination.history.Phrases;
 import io.highwater.replication.FollowerView;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -117,7 +118,8 @@ public record PartitionWaits(ClusterImage image, Map<PartitionName, ReplicaState
             return "broker " + id + " has not been seen to fetch";
         }
         if (follower.logEndOffset() < state.highWatermark()) {
-            return "broker " + id + " has " + state.lag(follower) + " more offsets to copy" + throttle(id, partition);
+            return "broker " + id + " has " + state.lag(follower) + " more offsets to copy" + trend(follower)
+                    + throttle(id, partition).map(text -> ", " + text).orElse("");
         }
         long inSyncWithIt =
                 1 + wanted.stream().filter(partition.inSyncReplicas()::contains).count();
@@ -128,20 +130,39 @@ public record PartitionWaits(ClusterImage image, Map<PartitionName, ReplicaState
                         : "");
     }
 
-    private String throttle(int follower, PartitionView partition) {
-        return Stream.of("leader", "follower")
-                .filter(side -> !setting(
-                                ConfigResource.Type.TOPIC, partition.topic(), side + ".replication.throttled.replicas")
-                        .orElse("")
-                        .isEmpty())
-                .flatMap(side -> brokerSetting(
-                        side.equals("leader") ? partition.leader() : follower, side + ".replication.throttled.rate")
-                        .map(rate -> ", throttled by " + side + ".replication.throttled.rate to "
-                                + Phrases.printable(Phrases.cut(rate))
-                                + " bytes a second, which kafka-configs.sh can raise")
-                        .stream())
-                .findFirst()
-                .orElse("");
+    /** Whether a follower gains, in parentheses after a space; empty if its leader cannot tell yet. */
+    public static String trend(FollowerView follower) {
+        FollowerView.Trend trend = follower.trend();
+        if (trend == null) {
+            return "";
+        }
+        long gained = trend.gainedOffsets();
+        String change = gained == 0
+                ? "not gaining: as many as"
+                : String.format(
+                        Locale.ROOT,
+                        gained > 0 ? "gaining: %,d fewer than" : "falling behind: %,d more than",
+                        Math.abs(gained));
+        return " (" + change + " " + Phrases.duration(trend.spanMs()) + " ago)";
+    }
+
+    /** "throttled by ...", if the topic lists this replica or its leader, and the metadata have a rate for that broker. */
+    public Optional<String> throttle(int follower, PartitionView partition) {
+        return Stream.of(throttle("leader", partition.leader(), partition), throttle("follower", follower, partition))
+                .flatMap(Optional::stream)
+                .reduce((first, second) -> first + " and by " + second)
+                .map(rates -> "throttled by " + rates + ", which kafka-configs.sh can raise or delete");
+    }
+
+    private Optional<String> throttle(String side, int broker, PartitionView partition) {
+        String rate = side + ".replication.throttled.rate";
+        return setting(ConfigResource.Type.TOPIC, partition.topic(), side + ".replication.throttled.replicas")
+                .filter(list -> Stream.of(list.split(",", -1))
+                        .map(String::strip)
+                        .anyMatch(each -> each.equals("*") || each.equals(partition.index() + ":" + broker)))
+                .flatMap(listed -> brokerSetting(broker, rate))
+                .map(bytes ->
+                        rate + " to " + Phrases.printable(Phrases.cut(bytes)) + " bytes a second on broker " + broker);
     }
 
     /** As far as the metadata say. If the controller's file allows it, it does not wait. */
@@ -162,7 +183,7 @@ public record PartitionWaits(ClusterImage image, Map<PartitionName, ReplicaState
                 image.config(new ConfigResource(type, resource)).get(name));
     }
 
-    private boolean lacksDirectory(int id, PartitionView partition) {
+    public boolean lacksDirectory(int id, PartitionView partition) {
         BrokerView broker = image.broker(id);
         return broker != null
                 && partition.assignedTo(id)
@@ -170,7 +191,7 @@ public record PartitionWaits(ClusterImage image, Map<PartitionName, ReplicaState
                 && !broker.isOnline(partition.directoryOf(id));
     }
 
-    private boolean isRunning(int id) {
+    public boolean isRunning(int id) {
         BrokerView broker = image.broker(id);
         return broker != null && !broker.fenced();
     }

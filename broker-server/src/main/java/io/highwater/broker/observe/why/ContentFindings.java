@@ -94,6 +94,10 @@ final class ContentFindings {
             return Finding.fact(NEVER_WRITTEN, subject + " has never had a record." + similarTopic(Set.copyOf(known)));
         }
         long records = leaders.stream().mapToLong(ContentFindings::records).sum();
+        long uncommitted = leaders.stream()
+                .filter(leader -> records == 0 || leader.isUnderMinIsr())
+                .mapToLong(leader -> leader.logEndOffset() - leader.highWatermark())
+                .sum();
         boolean hasAborts = outlines.stream().anyMatch(LogOutline::hasAborts);
         boolean hasGaps = hasAborts || outlines.stream().anyMatch(each -> each.compaction() != null);
         String size = Phrases.size(leaders.stream()
@@ -104,12 +108,15 @@ final class ContentFindings {
                 "CONTENTS",
                 subject + " holds "
                         + (records == 0
-                                ? "no records"
+                                ? (uncommitted == 0 ? "no records" : "no committed records")
                                 : (hasGaps ? "up to " : "") + count(records, "record") + " (" + size + ")")
                         + (isComplete
                                 ? onlyPartition(records)
                                 : " in the " + count(leaders.size(), "partition") + " whose leaders answer")
                         + "."
+                        + (uncommitted == 0
+                                ? ""
+                                : " Above the high watermark it has " + count(uncommitted, "record") + ".")
                         + times()
                         + (hasAborts && records > 0
                                 ? " It has aborted transactions, whose records readers with read_committed do not get."

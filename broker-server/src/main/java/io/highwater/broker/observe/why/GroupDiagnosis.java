@@ -89,10 +89,17 @@ final class GroupDiagnosis {
         }
         GroupFacts facts = evidence.facts().get(state.leader());
         boolean isAbsent = facts != null && facts.ready();
-        if (isAbsent && ofCoordinator(evidence, state).isEmpty()) {
-            return NodeFindings.ofAbsent(evidence, "group " + quoted(id), refusals);
-        }
         RecentEvents recent = RecentEvents.of(evidence.events(id), evidence.wallMs());
+        if (isAbsent && ofCoordinator(evidence, state).isEmpty()) {
+            return recent.beginnings(Long.MAX_VALUE).stream()
+                    .filter(each -> each.cause().equals(GroupCause.OFFSETS_EXPIRED.name()))
+                    .findFirst()
+                    .map(expiry -> NodeFindings.withRefusals(
+                            evidence,
+                            "There is no group " + quoted(id) + " any more.",
+                            Stream.concat(Stream.of(expiry), refusals.stream()).toList()))
+                    .orElseGet(() -> NodeFindings.ofAbsent(evidence, "group " + quoted(id), refusals));
+        }
         List<Finding> findings = new ArrayList<>(NodeFindings.of(evidence, List.of(state)));
         String summary = "The state of group " + quoted(id) + " is not known";
         if (state.leader() == PartitionView.NO_LEADER) {

@@ -26,6 +26,7 @@ import io.highwater.controlplane.QuorumState;
 import io.highwater.controlplane.TopicView;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,6 +59,9 @@ final class InquiryRun {
     private static final long MAX_WAIT_MS = 14_000;
 
     private static final long MIN_WAIT_MS = 1_000;
+
+    /** An answer about the cluster has the lag of replicas in so many partitions. */
+    private static final int MAX_UNDER_REPLICATED = 300;
 
     private final Inquiry inquiry;
     private final Scope scope;
@@ -238,6 +242,7 @@ final class InquiryRun {
         }
         if (scope == Scope.CLUSTER) {
             names.addAll(notReportedByLeaders());
+            names.addAll(underReplicated());
         }
         PartitionView state = scope == Scope.GROUP && name != null ? Evidence.statePartition(image, name) : null;
         if (state != null) {
@@ -258,6 +263,22 @@ final class InquiryRun {
             }
         }
         return names;
+    }
+
+    /** Those with a running broker out of sync come first, because there is more to say of them. */
+    private List<PartitionName> underReplicated() {
+        PartitionWaits waits = new PartitionWaits(image, leaders);
+        List<PartitionView> all = new ArrayList<>();
+        image.topics().forEach(topic -> all.addAll(topic.partitions()));
+        return all.stream()
+                .filter(each -> nodes.containsKey(each.leader())
+                        && each.inSyncReplicas().size() < each.replicas().size())
+                .sorted(Comparator.comparing(each -> each.replicas().stream()
+                        .noneMatch(id ->
+                                waits.isRunning(id) && !each.inSyncReplicas().contains(id))))
+                .limit(MAX_UNDER_REPLICATED)
+                .map(Evidence::name)
+                .toList();
     }
 
     private static boolean add(Map<Integer, List<PartitionName>> byBroker, int broker, PartitionName partition) {

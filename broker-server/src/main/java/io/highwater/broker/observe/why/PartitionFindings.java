@@ -52,6 +52,7 @@ final class PartitionFindings {
         addUnreadable();
         addTransaction();
         addUnderReplicated();
+        findings.addAll(new LaggingReplicas(evidence).of(partitions, this::outOfSync));
         return findings;
     }
 
@@ -122,7 +123,8 @@ final class PartitionFindings {
                 .sum();
         return records == 0
                 ? ""
-                : " Until they are back, consumers do not get the last " + Sentences.count(records, "record") + ".";
+                : " Until they are back, consumers do not get the last " + Sentences.count(records, "record")
+                        + ". Retention stops at the high watermark too.";
     }
 
     private void addWaitingWrites() {

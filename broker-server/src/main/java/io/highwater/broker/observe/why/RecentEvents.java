@@ -38,8 +38,11 @@ record RecentEvents(List<GroupEventReport> events, long nowWallMs) {
             GroupCause.REBALANCE_TIMED_OUT.name(),
             GroupCause.POLL_INTERVAL_EXCEEDED.name());
 
-    private static final List<String> BEGINNINGS =
-            List.of(GroupCause.OFFSETS_SET.name(), GroupCause.RECORDS_SKIPPED.name(), GroupCause.READING_BEGAN.name());
+    private static final List<String> BEGINNINGS = List.of(
+            GroupCause.OFFSETS_EXPIRED.name(),
+            GroupCause.OFFSETS_SET.name(),
+            GroupCause.RECORDS_SKIPPED.name(),
+            GroupCause.READING_BEGAN.name());
 
     /** Orders the events of all brokers. Of two in the same millisecond, the later one in the list is the newer. */
     static RecentEvents of(List<GroupEventReport> events, long nowWallMs) {
@@ -68,7 +71,7 @@ record RecentEvents(List<GroupEventReport> events, long nowWallMs) {
         return findings;
     }
 
-    /** Where the group was last reset, last skipped records, and last began without a loss, up to that age. */
+    /** When the group last lost its offsets, was last reset, last skipped records, and last began without a loss, up to that age. */
     List<Finding> beginnings(long maxAgeMs) {
         return BEGINNINGS.stream()
                 .flatMap(cause -> events.stream()

@@ -103,7 +103,9 @@ final class TopicDiagnosis {
 
     private String readers(int groups) {
         if (groups == 0) {
-            return evidence.gaps().isEmpty() ? "No group reads it." : "No group is known to read it.";
+            return evidence.gaps().isEmpty()
+                    ? "No group reads it."
+                    : "The brokers that have answered know no group that reads it.";
         }
         return count(groups, "group")
                 + (groups == 1 ? " reads it" : " read it")

@@ -75,6 +75,7 @@ class CleanupSentencesTest {
                         "a", 0, 1, 0, 0, 100, stableOffset, 100, -1, new ReplicaState.LogSize(3 << 20, 0, 1, 0), null),
                 LogSettings.of(TopicDefinition.SETTINGS, Map.of(pair[0], pair[1])),
                 new LogAges(NOW_MS, first, false, null),
+                false,
                 300_000,
                 NOW_MS);
     }

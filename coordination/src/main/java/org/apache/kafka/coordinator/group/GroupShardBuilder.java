@@ -4,8 +4,12 @@ import static java.util.Objects.requireNonNull;
 
 import io.highwater.coordination.pattern.PatternThreads;
 import io.highwater.coordination.runtime.CoordinatorTime;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Plugin;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
@@ -36,12 +40,17 @@ import org.jspecify.annotations.Nullable;
  * The constructors are only visible in this package.
  */
 public final class GroupShardBuilder implements CoordinatorShardBuilder<GroupCoordinatorShard, CoordinatorRecord> {
-    /** What all shards of a broker share. */
+    /**
+     * What all shards of a broker share.
+     *
+     * @param onExpired gets the tombstones of each expiry, once they are committed
+     */
     public record Shared(
             GroupCoordinatorConfig config,
             GroupConfigManager groupConfigs,
             GroupCoordinatorMetrics metrics,
-            Plugin<Authorizer> authorizer) {}
+            Plugin<Authorizer> authorizer,
+            Consumer<List<CoordinatorRecord>> onExpired) {}
 
     private final Shared shared;
     private LogContext log = new LogContext();
@@ -151,6 +160,16 @@ public final class GroupShardBuilder implements CoordinatorShardBuilder<GroupCoo
                 return pattern == null || pattern.isEmpty()
                         ? super.consumerGroupHeartbeat(context, request)
                         : PatternThreads.call(() -> super.consumerGroupHeartbeat(context, request));
+            }
+
+            @Override
+            public CoordinatorResult<Void, CoordinatorRecord> cleanupGroupMetadata() {
+                var expiry = super.cleanupGroupMetadata();
+                CompletableFuture<Void> written =
+                        Objects.requireNonNullElseGet(expiry.appendFuture(), CompletableFuture::new);
+                var unused = written.thenRun(() -> shared.onExpired().accept(expiry.records()));
+                return new CoordinatorResult<>(
+                        expiry.records(), expiry.response(), written, expiry.replayRecords(), expiry.isAtomic());
             }
 
             @Override

@@ -1,0 +1,132 @@
+package io.highwater.broker.observe.why;
+
+import io.highwater.broker.inspection.BrokerCondition;
+import io.highwater.broker.inspection.NodeFacts;
+import io.highwater.broker.inspection.NodeHealth;
+import io.highwater.broker.inspection.PartitionName;
+import io.highwater.broker.inspection.ReplicaState;
+import io.highwater.broker.observe.status.NodeFactSource;
+import io.highwater.broker.observe.status.PartitionWaits;
+import io.highwater.broker.observe.why.WhyReport.Finding;
+import io.highwater.controlplane.PartitionView;
+import io.highwater.replication.FollowerView;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * How far the replicas that are out of sync are behind, whether they gain, and what limits them. Those of one broker
+ * with the same limit share a finding. Pure.
+ */
+final class LaggingReplicas {
+    /** In one finding, the farthest behind first. */
+    private static final int MAX_LISTED = 8;
+
+    private static final int MAX_FINDINGS = 20;
+    private static final String CAUSE = "REPLICA_BEHIND";
+
+    private final Evidence evidence;
+    private final PartitionWaits waits;
+
+    private record Limit(int broker, String sentence) {}
+
+    /** @param records -1 if the leader does not know */
+    private record Lag(PartitionName partition, long records, String trend) {
+        String phrase() {
+            return (records < 0 ? "an unknown part" : Sentences.count(records, "record")) + " of " + partition + trend;
+        }
+    }
+
+    LaggingReplicas(Evidence evidence) {
+        this.evidence = evidence;
+        this.waits = new PartitionWaits(evidence.image(), evidence.leaders());
+    }
+
+    /** Of the partitions whose leaders have answered. */
+    List<Finding> of(List<PartitionView> partitions, Function<PartitionView, List<Integer>> outOfSync) {
+        Map<Limit, List<Lag>> byLimit =
+                new TreeMap<>(Comparator.comparingInt(Limit::broker).thenComparing(Limit::sentence));
+        int unlisted = 0;
+        for (PartitionView partition : partitions) {
+            PartitionName name = Evidence.name(partition);
+            ReplicaState leader = evidence.leaders().get(name);
+            List<Integer> out = outOfSync.apply(partition);
+            unlisted += out.size();
+            if (leader != null) {
+                leader.followers().stream()
+                        .filter(each -> out.contains(each.replicaId()))
+                        .forEachOrdered(each -> byLimit.computeIfAbsent(
+                                        new Limit(each.replicaId(), limit(partition, leader, each)),
+                                        key -> new ArrayList<>())
+                                .add(new Lag(
+                                        name,
+                                        leader.lag(each),
+                                        waits.isRunning(each.replicaId()) ? PartitionWaits.trend(each) : "")));
+            }
+        }
+        List<Finding> findings = new ArrayList<>();
+        for (var each : byLimit.entrySet().stream().limit(MAX_FINDINGS).toList()) {
+            findings.add(finding(each.getKey(), each.getValue()));
+            unlisted -= each.getValue().size();
+        }
+        if (unlisted > 0 && !findings.isEmpty()) {
+            findings.add(Finding.fact(
+                    CAUSE, "The lag of " + Sentences.count(unlisted, "more replica") + " is not in this answer."));
+        }
+        return findings;
+    }
+
+    private static Finding finding(Limit limit, List<Lag> lags) {
+        List<String> listed = lags.stream()
+                .filter(each -> each.records != 0)
+                .sorted(Comparator.comparingLong(Lag::records)
+                        .reversed()
+                        .thenComparing(each -> each.partition.topic().startsWith("__")))
+                .limit(MAX_LISTED)
+                .map(Lag::phrase)
+                .collect(Collectors.toCollection(ArrayList::new));
+        List<PartitionName> whole = lags.stream()
+                .filter(each -> each.records == 0)
+                .map(Lag::partition)
+                .toList();
+        int more = lags.size() - listed.size() - whole.size();
+        if (more > 0) {
+            listed.add("less or an unknown part of " + Sentences.count(more, "more partition"));
+        }
+        if (!whole.isEmpty()) {
+            listed.add("nothing of " + Sentences.names(whole));
+        }
+        return Finding.fact(
+                CAUSE, "Broker " + limit.broker + " lacks " + String.join("; ", listed) + ". " + limit.sentence);
+    }
+
+    private String limit(PartitionView partition, ReplicaState leader, FollowerView follower) {
+        int id = follower.replicaId();
+        NodeFacts facts = evidence.nodes().facts().get(id);
+        NodeHealth health = facts == null ? null : facts.health();
+        if (!waits.isRunning(id)) {
+            return facts == null ? "It does not gain, because it is down." : "It cannot rejoin while it is fenced.";
+        } else if (waits.lacksDirectory(id, partition)) {
+            return "It does not gain, because their log directory is offline.";
+        } else if (health != null && health.cannotFetchFrom().contains(partition.leader())) {
+            return "It does not gain, because it cannot fetch from broker " + partition.leader() + ".";
+        } else if (health != null && !health.has(BrokerCondition.WELL)) {
+            return "It is held back because "
+                    + BrokerCondition.named(health.condition()).clause() + ".";
+        }
+        boolean fetches = follower.silentMs() >= 0 && follower.silentMs() < NodeFactSource.SILENT_FOLLOWER_MS;
+        if (fetches && follower.logEndOffset() >= leader.highWatermark()) {
+            return "It has all committed records, and waits to be taken into the ISR.";
+        }
+        return waits.throttle(id, partition)
+                .map(text -> "It is " + text + ".")
+                .orElse(
+                        fetches
+                                ? "It fetches, and is not throttled. If it gains too slowly, look at its disk and its network."
+                                : "It has not fetched these lately: see its log.");
+    }
+}
