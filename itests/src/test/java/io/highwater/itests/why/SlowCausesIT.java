@@ -21,6 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Causes that build up over time. One cluster has them all, because offsets expire only after a minute. */
 @Tag("long")
 class SlowCausesIT {
+    private static final ConfigResource BROKERS = new ConfigResource(ConfigResource.Type.BROKER, "");
+
     @TempDir
     Path directory;
 
@@ -88,8 +90,14 @@ class SlowCausesIT {
     }
 
     private static void throttle(Stage stage, Admin admin) throws Exception {
-        set(admin, "leader.replication.throttled.rate", "1");
-        set(admin, "follower.replication.throttled.rate", "1");
+        // A follower at the high watermark would join the ISR at once, and there no throttle applies.
+        ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, stage.name);
+        set(admin, topic, "retention.ms", "-1");
+        set(admin, topic, "retention.bytes", "-1");
+        set(admin, topic, "min.insync.replicas", "1");
+        write(stage, 1);
+        set(admin, BROKERS, "leader.replication.throttled.rate", "1");
+        set(admin, BROKERS, "follower.replication.throttled.rate", "1");
         stage.cluster.awaitSameMetadata();
         stage.cluster.broker(3).start();
         stage.await("topic", "REPLICA_BEHIND", "lacks \\d+ records of events-0 \\((not )?gaining");
@@ -99,10 +107,10 @@ class SlowCausesIT {
         assertThat(stage.whyCluster())
                 .contains("throttled by leader.replication.throttled.rate to 1 bytes a second on broker 2, which");
 
-        set(admin, "leader.replication.throttled.rate", "1000000000");
+        set(admin, BROKERS, "leader.replication.throttled.rate", "1000000000");
         Stage.eventually()
                 .untilAsserted(() -> assertThat(stage.why("topic").out())
-                        .contains("retention.bytes")
+                        .contains("holds 81 records")
                         .doesNotContain("lacks", "high watermark"));
     }
 
@@ -112,10 +120,9 @@ class SlowCausesIT {
                 Collections.nCopies(records, "x".repeat(300_000)).toArray(String[]::new));
     }
 
-    private static void set(Admin admin, String name, String value) throws Exception {
+    private static void set(Admin admin, ConfigResource resource, String name, String value) throws Exception {
         admin.incrementalAlterConfigs(Map.of(
-                        new ConfigResource(ConfigResource.Type.BROKER, ""),
-                        List.of(new AlterConfigOp(new ConfigEntry(name, value), AlterConfigOp.OpType.SET))))
+                        resource, List.of(new AlterConfigOp(new ConfigEntry(name, value), AlterConfigOp.OpType.SET))))
                 .all()
                 .get();
     }
