@@ -82,12 +82,11 @@ record BarChart(List<Panel> panels, String baseline, List<String> machines) {
         String notWarm = description().contains(FigureRow.NOT_WARM)
                 ? " " + FigureRow.NOT_WARM + " JIT compilers still busy."
                 : "";
-        List<String> notes = new ArrayList<>(
-                List.of(
-                        "Shorter is better. The figures are those of the manual's tables. Default settings unless stated."
-                                + notWarm,
-                        "In the runs of Memory and Disk, both have log.flush.scheduler.interval.ms=200, which Kafka needs for flush.ms."));
-        notes.add("Start, Latency and Failover have their logs in memory if there is room.");
+        List<String> notes = new ArrayList<>(List.of(
+                "Shorter is better. The figures are those of the manual's tables. Default settings unless stated."
+                        + notWarm,
+                "In the run of Memory, both have log.flush.scheduler.interval.ms=200."));
+        notes.add("Start, Failover and the runs with three replicas have their logs in memory if there is room.");
         notes.addAll(machines);
         return notes;
     }

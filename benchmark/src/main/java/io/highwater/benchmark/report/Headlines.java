@@ -2,13 +2,12 @@ package io.highwater.benchmark.report;
 
 import io.highwater.benchmark.report.BarChart.Bar;
 import io.highwater.benchmark.report.BarChart.Panel;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 
-/** Chooses the rows of the README's chart. In each, less is better. */
+/** Chooses the rows of the README's chart. In each, less is better. None is a p99, which swings between runs. */
 public final class Headlines {
     /** On the command line, it stands for the {@link #SECTIONS}. */
     public static final String NAME = "chart";
@@ -25,19 +24,16 @@ public final class Headlines {
         FigureRow start = row(tables, "start", "first record", "time, s");
         FigureRow memory = row(tables, "disk", SUSTAINED, "memory, MiB");
         FigureRow cpu = row(tables, "light", "100 records/s, the first", "CPU with JIT, cores");
-        FigureRow latency = row(tables, "replicas", "1,000 records/s", "p99, ms");
+        FigureRow latency = row(tables, "replicas", "1,000 records/s", "p50, ms");
         FigureRow failover = row(tables, "failover", "leader killed", "wait, s");
-        FigureRow disk = row(tables, "disk", SUSTAINED, "p99, ms");
-        Bar flushed = new Bar(
-                "Kafka, flush.ms=200",
-                row(tables, "disk", "flush.ms=200", "p99, ms").baseline());
+        FigureRow cost = row(tables, "replicas", "produce", "CPU, s/GB");
         List<Panel> panels = List.of(
                 panel("Start", "until the first acknowledged record", start, KAFKA),
                 panel("Memory", "one node at 100 MB/s, default heaps", memory, "Kafka, -Xms1G"),
                 panel("CPU", "three new nodes at 100 records/s, with JIT", cpu, KAFKA),
-                panel("Latency", "p99 at 1,000 records/s, three replicas", latency, KAFKA),
+                panel("Latency", "median at 1,000 records/s, three replicas", latency, KAFKA),
                 panel("Failover", "longest write when a leader is killed", failover, KAFKA),
-                panel("Disk", "p99 of writes, one node at 100 MB/s", disk, KAFKA, flushed));
+                panel("CPU", "for writes at full speed, three replicas", cost, KAFKA));
         String baseline =
                 tables.values().stream().map(FigureTable::baseline).distinct().collect(Collectors.joining(" and "));
         // Without the file system, which differs between the sections.
@@ -48,10 +44,8 @@ public final class Headlines {
         return new BarChart(panels, baseline, machines);
     }
 
-    private static Panel panel(String title, String detail, FigureRow row, String kafkaLabel, Bar... moreOfKafka) {
-        List<Bar> bars = new ArrayList<>(List.of(new Bar(kafkaLabel, row.baseline())));
-        bars.addAll(List.of(moreOfKafka));
-        bars.add(new Bar("Highwater", row.highwater()));
+    private static Panel panel(String title, String detail, FigureRow row, String kafkaLabel) {
+        List<Bar> bars = List.of(new Bar(kafkaLabel, row.baseline()), new Bar("Highwater", row.highwater()));
         return new Panel(title, detail, row.figure().substring(row.figure().lastIndexOf(' ') + 1), bars);
     }
 
