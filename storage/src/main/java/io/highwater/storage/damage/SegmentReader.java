@@ -1,14 +1,13 @@
 package io.highwater.storage.damage;
 
+import io.highwater.storage.segment.UncachedFile;
 import io.highwater.storage.system.SystemError;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.NoSuchFileException;
-import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,8 +22,6 @@ public final class SegmentReader {
     /** One for each thread, since only a collection frees direct memory. Reading into the heap takes twice as long. */
     private static final ThreadLocal<ByteBuffer> CACHED_BUFFER =
             ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(CACHED_BUFFER_BYTES));
-
-    private static final @Nullable OpenOption DIRECT = directOption();
 
     private final ByteBuffer buffer;
     private final Pace pace;
@@ -64,10 +61,10 @@ public final class SegmentReader {
     }
 
     FileChannel open(Path file) throws IOException {
-        if (direct && DIRECT != null) {
+        if (direct) {
             FileChannel channel = null;
             try {
-                channel = FileChannel.open(file, StandardOpenOption.READ, DIRECT);
+                channel = UncachedFile.open(file);
                 channel.read(buffer.clear().limit(SegmentBytes.BLOCK_BYTES), 0); // fails if its blocks are larger
                 return channel;
             } catch (NoSuchFileException e) {
@@ -118,17 +115,6 @@ public final class SegmentReader {
                 }
                 step = SegmentBytes.BLOCK_BYTES;
             }
-        }
-    }
-
-    private static @Nullable OpenOption directOption() {
-        try {
-            return (OpenOption) Class.forName("com.sun.nio.file.ExtendedOpenOption")
-                    .getField("DIRECT")
-                    .get(null);
-        } catch (ReflectiveOperationException e) {
-            log.info("This Java has no direct I/O; logs are checked through the page cache");
-            return null;
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.highwater.storage.segment;
 
+import io.highwater.storage.system.FileRules;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -10,7 +11,7 @@ import java.util.Queue;
 import java.util.concurrent.ArrayBlockingQueue;
 
 /** Reads that go to the disk, past the page cache. Any thread. */
-final class UncachedFile {
+public final class UncachedFile {
     /** Positions and sizes of reads must be multiples of the file system's block size. This is one of all usual sizes. */
     static final int READ_BYTES = 1 << 20;
 
@@ -39,7 +40,10 @@ final class UncachedFile {
     }
 
     /** @throws IOException also if the system or the file system has no such reads */
-    static FileChannel open(Path file) throws IOException {
+    public static FileChannel open(Path file) throws IOException {
+        if (FileRules.OF_WINDOWS) {
+            throw new IOException("on Windows, Java never closes a file that it has read past the page cache");
+        }
         try {
             // By name, because the compiler warns of every use of the module jdk.unsupported.
             Object direct = Class.forName("com.sun.nio.file.ExtendedOpenOption")

@@ -8,6 +8,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A JVM loads a native library once, so each test starts its own. */
@@ -16,6 +18,7 @@ class CodecsTest {
     Path directory;
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Windows deletes no loaded library")
     void withoutATemporaryDirectoryAnotherFolderIsUsedAndLeftEmpty() throws Exception {
         Path own = Files.createDirectory(directory.resolve("own"));
 

@@ -29,6 +29,8 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -73,6 +75,7 @@ class CleanerAgainstKafkaTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Kafka's cleaner fails there")
     void bothLeaveTheSameFiles(long seed) throws Exception {
         random = new Random(seed);
         Path ours = temporary.resolve("ours");

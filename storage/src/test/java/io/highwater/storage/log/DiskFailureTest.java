@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -155,6 +156,7 @@ class DiskFailureTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "the mapped copy of the segment stays whole")
     void aTruncationThatFindsDamageMakesTheNextStartRecover() throws IOException {
         PartitionLog log = fixture.openClean();
         fixture.append(log, 0, "a");
