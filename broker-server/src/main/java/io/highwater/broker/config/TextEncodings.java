@@ -4,7 +4,6 @@ import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
 import java.io.SequenceInputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -16,31 +15,58 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads text as editors and shells save it: in UTF-8 or UTF-16, with or without a byte order mark. */
 public final class TextEncodings {
+    static final String NOT_UTF_16 = "it begins like UTF-16, but is not; save it as UTF-8";
+    static final String MIXED = "it begins as UTF-16 and ends in another encoding; save it as UTF-8";
+
+    /** Enough to tell UTF-32 from a record that begins with the zeros of a schema id. */
+    private static final int HEAD_BYTES = 32;
+
+    /** Unicode has no letters from here on. */
+    private static final int END_OF_LETTERS = 0x40000;
+
     private TextEncodings() {}
 
-    /** For {@link BufferedReader#readLine}, which refuses other encodings. Only UTF-16 is held in memory as a whole. */
+    /** For {@link BufferedReader#readLine}, which refuses other encodings at their first line. */
     public static BufferedReader lines(InputStream content) throws IOException {
-        byte[] head = content.readNBytes(4);
-        InputStream all = new SequenceInputStream(new ByteArrayInputStream(head), content);
-        // Four zeros begin no text, but a record with a schema id.
-        if (head.length >= 2 && !Arrays.equals(head, new byte[4]) && utf16(head[0], head[1]) != null) {
-            all = new ByteArrayInputStream(withoutUtf16(all.readAllBytes()));
+        return lines(content, Long.MAX_VALUE);
+    }
+
+    /** The same, but a longer line is refused too. */
+    public static BufferedReader lines(InputStream content, long maxLineChars) throws IOException {
+        byte[] head = new byte[HEAD_BYTES];
+        int length = content.readNBytes(head, 0, 2); // a typed line may have no more
+        Charset charset = StandardCharsets.UTF_8;
+        Charset wide = length < 2 ? null : utf16(head[0], head[1]);
+        if (wide != null) {
+            length += content.readNBytes(head, 2, HEAD_BYTES - 2);
+            if (isText(head, length, Charset.forName("UTF-32BE"))
+                    || isText(head, length, Charset.forName("UTF-32LE"))) {
+                throw new IOException("it is UTF-32; save it as UTF-8");
+            }
+            // The first two characters. With a schema id, one of them is zero or nearly so.
+            if (new String(head, 0, Math.min(length, 4), wide).chars().allMatch(each -> each >= '\t')) {
+                charset = wide;
+            }
         }
-        return new BufferedReader(new InputStreamReader(all, StandardCharsets.UTF_8.newDecoder())) {
+        InputStream all = new SequenceInputStream(
+                new ByteArrayInputStream(head, 0, length), length < 2 ? InputStream.nullInputStream() : content);
+        return new BufferedReader(new StrictReader(all, charset, maxLineChars)) {
             @Override
             public @Nullable String readLine() throws IOException {
-                try {
-                    // In files that were joined, a byte order mark can begin any line.
-                    mark(3);
-                    if (read() != '\ufeff') {
-                        reset();
-                    }
-                    return super.readLine();
-                } catch (CharacterCodingException e) {
-                    throw new IOException("it is neither UTF-8 nor UTF-16; save it as UTF-8", e);
+                // In files that were joined, a byte order mark can begin any line.
+                mark(3);
+                if (read() != '\ufeff') {
+                    reset();
                 }
+                return super.readLine();
             }
         };
+    }
+
+    private static boolean isText(byte[] head, int length, Charset charset) {
+        return decode(Arrays.copyOf(head, length), charset)
+                .filter(text -> text.codePoints().allMatch(each -> each >= '\t' && each < END_OF_LETTERS))
+                .isPresent();
     }
 
     /** Converts UTF-16 to UTF-8, and leaves other bytes as they are. */
@@ -51,10 +77,10 @@ public final class TextEncodings {
         }
         String text = decode(bytes, wide)
                 .filter(decoded -> decoded.indexOf('\0') < 0)
-                .orElseThrow(() -> new IOException("it begins like UTF-16, but is not; save it as UTF-8"));
+                .orElseThrow(() -> new IOException(NOT_UTF_16));
         // Lines that were appended with one byte for each character would become one line of nonsense.
         if (!text.endsWith("\n") && bytes[bytes.length - 1] == '\n') {
-            throw new IOException("it begins as UTF-16 and ends in another encoding; save it as UTF-8");
+            throw new IOException(MIXED);
         }
         return text.getBytes(StandardCharsets.UTF_8);
     }
