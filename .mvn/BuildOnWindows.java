@@ -13,20 +13,21 @@ import java.util.stream.Stream;
 
 /**
  * Builds a clone for {@code bin\highwater.cmd}, as {@code bin/highwater} does. A batch file can neither compare the
- * times of files nor wait for a lock. The argument is the clone.
+ * times of files nor wait for a lock. The first argument is the clone; a second one asks for Kafka's tools too.
  */
 final class BuildOnWindows {
     private static final String[] MODULES =
             "wire storage replication control-plane coordination tiering broker-server console testkit".split(" ");
-    private static final String MAVEN =
-            "cmd /d /c .\\mvnw.cmd -B -T 3 -Pquick -Pdist -pl console -pl testkit -am package";
+    private static final String TOOLS = "console/target/tools";
+    private static final String MAVEN = "cmd /d /c .\\mvnw.cmd -B -T 3 -Pquick -am package ";
 
     public static void main(String[] arguments) throws InterruptedException {
         Path home = Path.of(arguments[0]).toAbsolutePath().normalize();
         Path dist = home.resolve("console/target/dist");
         try {
-            if (!isFresh(home, dist)) {
-                buildExclusively(home, dist);
+            boolean wantsTools = arguments.length > 1;
+            if (!isFresh(home, dist) || (wantsTools && !hasTools(home))) {
+                buildExclusively(home, dist, wantsTools);
             }
         } catch (IOException e) {
             fail("cannot build: " + e);
@@ -52,7 +53,8 @@ final class BuildOnWindows {
         return true;
     }
 
-    private static void buildExclusively(Path home, Path dist) throws IOException, InterruptedException {
+    private static void buildExclusively(Path home, Path dist, boolean wantsTools)
+            throws IOException, InterruptedException {
         Files.createDirectories(dist.getParent());
         Path lockFile = Path.of(dist + ".lock");
         try (FileChannel lock = FileChannel.open(lockFile, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
@@ -62,6 +64,9 @@ final class BuildOnWindows {
             }
             if (!isFresh(home, dist) && discard(dist)) {
                 build(home, dist);
+            }
+            if (wantsTools && !hasTools(home) && discard(home.resolve(TOOLS))) {
+                fetchTools(home);
             }
         }
     }
@@ -88,7 +93,34 @@ final class BuildOnWindows {
         for (String module : MODULES) {
             delete(home.resolve(module + "/target/unlinted")); // Maven would keep deleted resources
         }
-        Process maven = new ProcessBuilder(MAVEN.split(" "))
+        maven(home, "-Pdist -pl console -pl testkit", log);
+        Path lib = Files.move(home.resolve("console/target/unlinted/jars/WEB-INF/lib"), next.resolve("lib"));
+        try (DirectoryStream<Path> kit =
+                Files.newDirectoryStream(home.resolve("testkit/target/unlinted"), "testkit-*.jar")) {
+            for (Path jar : kit) {
+                Files.copy(jar, lib.resolve(jar.getFileName()));
+            }
+        }
+        Files.move(next, dist);
+    }
+
+    /** Only a changed pom outdates the libraries of Kafka's tools. */
+    private static boolean hasTools(Path home) {
+        long builtMs = home.resolve(TOOLS + "/built").toFile().lastModified();
+        return Stream.concat(Stream.of(".", "packaging"), Stream.of(MODULES))
+                .allMatch(module -> home.resolve(module + "/pom.xml").toFile().lastModified() <= builtMs);
+    }
+
+    private static void fetchTools(Path home) throws IOException, InterruptedException {
+        Path log = home.resolve(TOOLS + ".log");
+        say("fetching Kafka's tools, once (log: " + log + ")");
+        Path mark = Files.createFile(Files.createDirectory(home.resolve(TOOLS)).resolve("building"));
+        maven(home, "-Ppackaging -Ptools -pl packaging -Dmaven.main.skip", log);
+        Files.move(mark, mark.resolveSibling("built"));
+    }
+
+    private static void maven(Path home, String options, Path log) throws IOException, InterruptedException {
+        Process maven = new ProcessBuilder((MAVEN + options).split(" "))
                 .directory(home.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
@@ -101,14 +133,6 @@ final class BuildOnWindows {
                     .forEach(System.err::println);
             fail("the build failed: see " + log);
         }
-        Path lib = Files.move(home.resolve("console/target/unlinted/jars/WEB-INF/lib"), next.resolve("lib"));
-        try (DirectoryStream<Path> kit =
-                Files.newDirectoryStream(home.resolve("testkit/target/unlinted"), "testkit-*.jar")) {
-            for (Path jar : kit) {
-                Files.copy(jar, lib.resolve(jar.getFileName()));
-            }
-        }
-        Files.move(next, dist);
     }
 
     private static void delete(Path folder) throws IOException {

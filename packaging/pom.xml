@@ -109,4 +109,29 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- For Kafka's tools in a clone: only the libraries, which the launcher puts behind its own build. -->
+      <id>tools</id>
+      <properties>
+        <jars.directory>${project.basedir}/../console/target/tools/lib</jars.directory>
+        <excludeGroupIds>io.highwater,io.netty,io.vertx,software.amazon,ch.qos.logback</excludeGroupIds>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>list-of-libraries</id>
+                <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -95,7 +95,7 @@ unpack_image() { # [ARCHITECTURE]
     done
 }
 
-first_example() { grep -m 1 -A 1 '^echo hello | kcat' "$tests/../../README.md"; }
+first_example() { grep -m 1 -A 1 '^echo hello | bin/highwater' "$tests/../../README.md"; }
 
 # Makes $work/tls with ca.crt, and tls.key and tls.crt for the given names.
 make_certificate() { # ALTERNATIVE_NAMES

@@ -109,6 +109,7 @@ public final class Broker {
     private final Map<String, Integer> ports = new LinkedHashMap<>();
 
     private @Nullable NodeInspection inside;
+    private volatile boolean isNew;
     private volatile Supplier<List<String>> failedReporters = List::of;
 
     private Broker(BrokerConfig config, String origin, StopRequest stopRequest, TestHooks testHooks, boolean isDryRun) {
@@ -240,6 +241,11 @@ public final class Broker {
         }
     }
 
+    /** Whether this start has formatted the log directories. */
+    public boolean isNew() {
+        return isNew;
+    }
+
     /** The ports by listener name, and the HTTP port with the name {@code highwater.http.port}. */
     public Map<String, Integer> ports() {
         return ports;
@@ -332,6 +338,7 @@ public final class Broker {
             if (otlpUrl != null) {
                 node.metrics().sendMetersTo(otlpUrl);
             }
+            isNew = node.identity().newlyFormatted();
             new StartupSummary(config, origin, node.identity(), ports).log(startNanos);
             node.certificates()
                     .everyDay(now ->

@@ -25,7 +25,7 @@ final class ArgumentParser {
         int at = placeOfCommand(words);
         if (command == null) {
             throw new WrongUsageException(
-                    at < words.size() ? "there is no command " + Option.nameIn(words.get(at)) : "a command is missing");
+                    at < words.size() ? unknown(Option.nameIn(words.get(at))) : "a command is missing");
         }
         List<String> others = new ArrayList<>(words);
         others.remove(at);
@@ -37,6 +37,18 @@ final class ArgumentParser {
             }
             return parse(command, others, false); // as in: why group --json NAME
         }
+    }
+
+    private static String unknown(String command) {
+        if (command.startsWith("kafka-")) {
+            return command + " must stand before its options";
+        }
+        return "there is no command " + command
+                + switch (command) {
+                    case "topic", "topics" -> "; did you mean kafka-topics?";
+                    case "group", "groups" -> "; did you mean kafka-consumer-groups?";
+                    default -> "";
+                };
     }
 
     private static int placeOfCommand(List<String> words) {

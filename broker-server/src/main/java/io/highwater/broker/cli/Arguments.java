@@ -164,15 +164,17 @@ record Arguments(CommandTable command, List<Given> options, List<String> operand
      * @throws StartRefusedException if the file cannot be used
      */
     ClusterConnection client() {
-        return ClusterConnection.of(value(Option.BOOTSTRAP_SERVER), path(Option.COMMAND_CONFIG));
+        boolean setsClient = command == CommandTable.PRODUCE || command == CommandTable.CONSUME;
+        return ClusterConnection.of(
+                value(Option.BOOTSTRAP_SERVER), path(Option.COMMAND_CONFIG), setsClient ? settings() : Map.of());
     }
 
     /**
      * The connection to the cluster.
      *
-     * @param otherwise its address if neither an option nor the file names one; null if the command has no default
+     * @param otherwise finds it if neither an option nor the file names one; null if the command has no default
      */
-    ClusterConnection cluster(@Nullable String otherwise) throws WrongUsageException {
+    ClusterConnection cluster(@Nullable DefaultCluster otherwise) throws WrongUsageException {
         ClusterConnection client = client();
         if (client.namesCluster()) {
             return client.withAcceptedLogin();
@@ -181,6 +183,15 @@ record Arguments(CommandTable command, List<Given> options, List<String> operand
             throw new WrongUsageException(command + " needs --bootstrap-server, because " + value(Option.COMMAND_CONFIG)
                     + " has no bootstrap.servers");
         }
-        return client.at(otherwise).withAcceptedLogin();
+        return client.at(otherwise.choose(changesCluster(), has(Option.COMMAND_CONFIG)))
+                .withAcceptedLogin();
+    }
+
+    private boolean changesCluster() {
+        return switch (command) {
+            case WHY, CAN_STOP, BACKUP -> false;
+            case CONSUME -> has(Option.GROUP);
+            default -> !has(Option.DRY_RUN) && !has(Option.STATUS);
+        };
     }
 }

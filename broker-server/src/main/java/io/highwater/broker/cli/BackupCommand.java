@@ -31,7 +31,7 @@ import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
 
 /** {@code highwater backup}: makes one as a client of the cluster; lists, verifies and expires them in their store. */
-record BackupCommand(BackupConsole console) implements Command {
+record BackupCommand(BackupConsole console, DefaultCluster otherwise) implements Command {
     @Override
     public int run(Arguments arguments) throws WrongUsageException, InterruptedException {
         List<String> operands = arguments.operands();
@@ -91,7 +91,7 @@ record BackupCommand(BackupConsole console) implements Command {
     private int make(Arguments arguments) throws WrongUsageException, IOException, InterruptedException {
         BackupStep.Options options = new BackupStep.Options(
                 waitMsOf(arguments), arguments.items(Option.EXCLUDE_TOPICS).toList());
-        Manifest made = new BackupRun(arguments.cluster(BalanceCommandLine.DEFAULT_SERVER), console, options).run();
+        Manifest made = new BackupRun(arguments.cluster(otherwise), console, options).run();
         console.result(
                 BackupConsole.fieldsOf(made),
                 List.of("The backup " + made.id() + " is complete: " + BackupConsole.describe(made) + "."));

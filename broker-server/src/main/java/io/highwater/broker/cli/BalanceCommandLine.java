@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** {@code highwater drain}, {@code balance} and {@code can-stop}: chooses the step of a {@link BalanceSession}. */
-record BalanceCommandLine(PrintStream out, PrintStream err) implements Command {
+record BalanceCommandLine(PrintStream out, PrintStream err, DefaultCluster otherwise) implements Command {
     static final String DEFAULT_SERVER = "127.0.0.1:9092";
 
     @Override
@@ -22,7 +22,7 @@ record BalanceCommandLine(PrintStream out, PrintStream err) implements Command {
         Integer node = arguments.operands().isEmpty()
                 ? null
                 : Integer.valueOf(arguments.operands().get(0));
-        try (BalanceClient client = new BalanceClient(arguments.cluster(DEFAULT_SERVER))) {
+        try (BalanceClient client = new BalanceClient(arguments.cluster(otherwise))) {
             BalanceSession session = new BalanceSession(client, out, json);
             if (arguments.command() != CommandTable.CAN_STOP) {
                 return move(session, arguments, node);

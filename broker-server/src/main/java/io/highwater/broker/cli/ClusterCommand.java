@@ -89,7 +89,7 @@ record ClusterCommand(PrintStream out, PrintStream err) implements LocalCommand 
 
     private void status(ClusterFolder folder) throws IOException {
         if (folder.nodes() == 0) {
-            err.println("highwater: no cluster in " + folder.path());
+            err.println("highwater: " + ClusterLine.noCluster(folder));
         }
         BackgroundNodes nodes = new BackgroundNodes(folder);
         for (int id : folder.ids()) {

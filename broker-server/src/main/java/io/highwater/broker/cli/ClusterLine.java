@@ -1,8 +1,10 @@
 package io.highwater.broker.cli;
 
 import io.highwater.broker.boot.StartRefusedException;
+import io.highwater.broker.cli.demo.DemoRun;
 import io.highwater.broker.cli.local.ClusterFolder;
 import java.io.PrintStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -34,11 +36,22 @@ record ClusterLine(String verb, String operand, String dir, String basePort, Lis
         if (!basePort.matches("\\d*")) {
             throw new WrongUsageException("--base-port is a number, not '" + basePort + "'");
         }
-        String variable = System.getenv().getOrDefault("HIGHWATER_CLUSTER_DIR", "");
-        String dir = Objects.requireNonNullElse(
-                arguments.value(Option.DIR), variable.isEmpty() ? "highwater-cluster" : variable);
+        String dir = Objects.requireNonNullElse(arguments.value(Option.DIR), defaultDir());
         return new ClusterLine(
                 verb, operand, dir, basePort, arguments.values(Option.SET), arguments.has(Option.SECURE));
+    }
+
+    static String defaultDir() {
+        String variable = System.getenv().getOrDefault("HIGHWATER_CLUSTER_DIR", "");
+        return variable.isEmpty() ? "highwater-cluster" : variable;
+    }
+
+    /** What to say of a folder without a cluster. */
+    static String noCluster(ClusterFolder folder) {
+        return "no cluster in " + folder.path()
+                + (Files.exists(Path.of(DemoRun.DEFAULT_DIR, "cluster"))
+                        ? " (for the demo, add --dir " + DemoRun.DEFAULT_DIR + ")"
+                        : "");
     }
 
     /** Released versions accept these words, so they are no errors. */
@@ -54,7 +67,7 @@ record ClusterLine(String verb, String operand, String dir, String basePort, Lis
     /** The node that the operand names. */
     int idIn(ClusterFolder folder) throws WrongUsageException {
         if (folder.nodes() == 0) {
-            throw new StartRefusedException("no cluster in " + folder.path() + ": start one with highwater cluster up");
+            throw new StartRefusedException(noCluster(folder) + ": start one with highwater cluster up");
         }
         if (operand.isEmpty()) {
             throw new WrongUsageException(

@@ -81,12 +81,39 @@ enum CommandTable {
             new Row(BOOTSTRAP_SERVER, "compare the replicas of this running cluster instead"),
             Rows.CLIENT,
             new Row(JSON, "print the result as JSON")),
+    PRODUCE(
+            "TOPIC [FILE]",
+            "write each line of a file or of standard input as a record",
+            "0 if all are written, 1 if not, 130 after a signal",
+            Rows.SERVER,
+            Rows.CLIENT,
+            Rows.CLIENT_SETTING,
+            Rows.KEYS,
+            Rows.RECORDS,
+            Rows.PARTITION),
+    CONSUME(
+            "TOPIC",
+            "print the committed records of a topic, up to its present end",
+            "0 if it is done, 1 if not, 130 if a signal cuts it short",
+            Rows.SERVER,
+            Rows.CLIENT,
+            Rows.CLIENT_SETTING,
+            Rows.KEYS,
+            Rows.RECORDS,
+            Rows.PARTITION,
+            new Row(Option.FROM, "begin at this time, or at start or end"),
+            new Row(Option.OFFSET, "begin at this offset"),
+            new Row(Option.FOLLOW, "wait for new records"),
+            new Row(Option.COUNT, "stop after so many"),
+            new Row(Option.GROUP, "continue this stopped group, and commit what is printed")),
     WHY(
             "[group NAME | topic NAME]",
             "say what is wrong in the cluster, or with one group or topic",
             "0 if there is an answer, 1 if there is none, 3 with --exit-code if the answer names trouble",
             new Row(BOOTSTRAP_SERVER, "any broker's address for clients, by which its HTTP port is found"),
-            new Row(URL, "the HTTP port of any broker; " + WhyCommand.DEFAULT_URL + " if nothing names a cluster"),
+            new Row(
+                    URL,
+                    "the HTTP port of any broker; by default " + WhyCommand.DEFAULT_URL + ", or the local cluster's"),
             new Row(COMMAND_CONFIG, Rows.CLIENT.text() + ". It can also have highwater.http.token"),
             new Row(JSON, "print the answer as JSON, with all events"),
             new Row(EXIT_CODE, "exit with 3 if a finding is trouble")),
@@ -172,8 +199,7 @@ enum CommandTable {
             new Row(Option.FINISH, "give the restored topics of a running cluster their retention and tiering back"),
             new Row(
                     BOOTSTRAP_SERVER,
-                    "the running cluster, for --topics or --finish; for --finish, " + BalanceCommandLine.DEFAULT_SERVER
-                            + " if nothing names one"),
+                    "the running cluster, for --topics or --finish; for --finish, by default the local one"),
             Rows.CLIENT,
             Rows.JSON_LINES),
     REBUILD_INDEX(
@@ -278,6 +304,9 @@ enum CommandTable {
     String details() {
         return switch (this) {
             case CLUSTER -> ClusterCommand.HELP;
+            case PRODUCE -> """
+    With --json: {"key":"k","value":{"base64":"AAE="},"headers":[{"key":"h","value":null}]}
+    """;
             case LESSON -> LessonCommand.HELP;
             case DEMO -> "Meanwhile, highwater cluster --dir DIR kills, pauses and starts its nodes.\n";
             default -> "";
@@ -304,12 +333,13 @@ enum CommandTable {
         static final Row FILE =
                 new Row(CONFIG, "Kafka's server.properties; without it, a single node that listens on loopback");
         static final Row SETTING = new Row(SET, "a setting, which overrides the file; can be repeated");
-        static final Row SERVER = new Row(
-                BOOTSTRAP_SERVER, "the cluster; " + BalanceCommandLine.DEFAULT_SERVER + " if nothing names one");
-        static final Row CLIENT = new Row(
-                COMMAND_CONFIG,
-                "a client's settings, such as TLS and SASL. Its bootstrap.servers count unless an option names an"
-                        + " address");
+        static final Row SERVER = new Row(BOOTSTRAP_SERVER, "the cluster; by default the local one");
+        static final Row CLIENT =
+                new Row(COMMAND_CONFIG, "a client's settings, such as TLS, SASL and bootstrap.servers");
+        static final Row CLIENT_SETTING = new Row(SET, "a client's setting; can be repeated");
+        static final Row KEYS = new Row(Option.KEYS, "lines are key, tab and value");
+        static final Row RECORDS = new Row(JSON, "lines are whole records, as the live view saves them");
+        static final Row PARTITION = new Row(Option.PARTITION, "only this partition");
         static final Row PLAN = new Row(DRY_RUN, "print moves, bytes and time, and change nothing");
         static final Row STORE = new Row(NO_WAIT, "store the request, and return");
         static final Row PROGRESS = new Row(STATUS, "print the requests, and how far the moves are");

@@ -4,14 +4,20 @@ import io.highwater.broker.api.CompatibilityStatement;
 import io.highwater.broker.boot.Reason;
 import io.highwater.broker.boot.StartRefusedException;
 import io.highwater.broker.cli.backup.BackupConsole;
+import io.highwater.broker.cli.records.Shell;
 import io.highwater.broker.thread.FatalErrors;
 import io.highwater.broker.thread.Threads;
 import io.highwater.coordination.history.Phrases;
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintStream;
+import java.lang.reflect.InvocationTargetException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 
 /**
  * The command line of {@code bin/highwater}. Exit codes: 0 success, 1 failure with one sentence about the reason, 2
@@ -43,7 +49,18 @@ public final class Commands {
     public static void main(String[] words) {
         // Kafka's libraries write the numbers in file names with the digits of this locale.
         Locale.setDefault(Locale.Category.FORMAT, Locale.ROOT);
-        PrintStream out = System.out;
+        // The launcher for Windows cannot say which streams are terminals.
+        String terminals = System.getProperty("highwater.terminals");
+        Shell shell = new Shell(
+                System.in,
+                System.out,
+                System.err,
+                terminals != null ? terminals : hasConsole() ? "012" : "",
+                StopSignals::install);
+        if (KafkaTool.isMeant(words)) {
+            runTool(words, shell);
+            return;
+        }
         CommandTable command = ArgumentParser.commandOf(List.of(words));
         if (command == CommandTable.START) {
             Thread.setDefaultUncaughtExceptionHandler(FatalErrors::onUncaught);
@@ -56,13 +73,35 @@ public final class Commands {
         if (command == CommandTable.TRAIN) {
             initializeSlowClasses(); // the archive must have those too that only a restart needs
         }
-        System.exit(run(words, out, System.err));
+        System.exit(run(words, shell, DefaultCluster.ofThisFolder(shell)));
+    }
+
+    @SuppressWarnings("SystemConsoleNull") // that launcher sets jdk.console, with which it holds for each Java
+    private static boolean hasConsole() {
+        return File.separatorChar != '/' && System.console() != null;
+    }
+
+    private static void runTool(String[] words, Shell shell) {
+        System.setProperty("highwater.log.target", "System.err");
+        try {
+            KafkaTool.run(words, DefaultCluster.ofThisFolder(shell));
+        } catch (WrongUsageException | StartRefusedException e) {
+            shell.note(Reason.of(e));
+            System.exit(e instanceof WrongUsageException ? WRONG_USAGE : REFUSED);
+        } catch (InvocationTargetException e) {
+            Objects.requireNonNullElse(e.getCause(), e).printStackTrace(shell.err());
+            System.exit(REFUSED);
+        } catch (IOException | ReflectiveOperationException e) {
+            shell.note("cannot run " + words[0] + ": " + e);
+            System.exit(REFUSED);
+        }
     }
 
     private static String logLevel(CommandTable command) {
         return switch (command) {
             case DOCTOR, WHY, RESTORE, REBUILD_INDEX, TESTKIT -> "WARN";
             case DRAIN, BALANCE, CAN_STOP, BACKUP -> "ERROR";
+            case PRODUCE, CONSUME -> "OFF"; // they name each failure themselves
             default -> "INFO";
         };
     }
@@ -78,7 +117,15 @@ public final class Commands {
         }
     }
 
+    /** Without input, terminal and signals. */
     static int run(String[] line, PrintStream out, PrintStream err) {
+        Shell shell = new Shell(InputStream.nullInputStream(), out, err, "", stop -> {});
+        return run(line, shell, DefaultCluster.ofThisFolder(shell));
+    }
+
+    static int run(String[] line, Shell shell, DefaultCluster otherwise) {
+        PrintStream out = shell.out();
+        PrintStream err = shell.err();
         List<String> words = new ArrayList<>(List.of(line));
         if (words.indexOf("help") == 0) {
             words.set(0, "--help");
@@ -91,7 +138,7 @@ public final class Commands {
         }
         try {
             Arguments arguments = ArgumentParser.parse(words);
-            return implementation(arguments, out, err).run(arguments);
+            return implementation(arguments, shell, otherwise).run(arguments);
         } catch (WrongUsageException e) {
             err.println(Container.ERROR + Phrases.printable(Reason.of(e)) + " (see highwater "
                     + (command == null ? "" : command + " ") + "--help)");
@@ -108,16 +155,19 @@ public final class Commands {
         }
     }
 
-    private static Command implementation(Arguments arguments, PrintStream out, PrintStream err) {
+    private static Command implementation(Arguments arguments, Shell shell, DefaultCluster otherwise) {
+        PrintStream out = shell.out();
+        PrintStream err = shell.err();
         return switch (arguments.command()) {
-            case START -> new StartCommand();
+            case START -> new StartCommand(err);
             case FORMAT -> new FormatCommand(out);
             case DOCTOR -> arguments.asksCluster() ? new ClusterDoctorCommand(out) : new DoctorCommand(out);
             case VERIFY -> new VerifyCommand(out, err);
-            case WHY -> new WhyCommand(out);
-            case DRAIN, BALANCE, CAN_STOP -> new BalanceCommandLine(out, err);
-            case BACKUP -> new BackupCommand(new BackupConsole(out, err, arguments.has(Option.JSON)));
-            case RESTORE -> new RestoreCommand(new BackupConsole(out, err, arguments.has(Option.JSON)));
+            case WHY -> new WhyCommand(out, otherwise);
+            case PRODUCE, CONSUME -> new RecordsCommand(shell, otherwise);
+            case DRAIN, BALANCE, CAN_STOP -> new BalanceCommandLine(out, err, otherwise);
+            case BACKUP -> new BackupCommand(new BackupConsole(out, err, arguments.has(Option.JSON)), otherwise);
+            case RESTORE -> new RestoreCommand(new BackupConsole(out, err, arguments.has(Option.JSON)), otherwise);
             case REBUILD_INDEX -> new RebuildIndexCommand(out);
             case TESTKIT -> new TestKitCommand(out);
             case VERSION -> new VersionCommand(out);

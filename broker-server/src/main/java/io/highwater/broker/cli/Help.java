@@ -22,6 +22,10 @@ final class Help {
     static String ofAll() {
         StringBuilder text = new StringBuilder("highwater COMMAND [OPTION]...\n\n");
         listed().forEach(command -> text.append(wrapped("  " + command, COMMAND_COLUMN, command.summary())));
+        text.append(wrapped(
+                "  kafka-TOOL",
+                COMMAND_COLUMN,
+                "run one of Kafka's tools, such as kafka-topics, kafka-consumer-groups or kafka-configs"));
         return text + "\nhighwater COMMAND --help lists the options of a command.\n";
     }
 
@@ -32,6 +36,10 @@ final class Help {
             text.append('\n');
             for (Row row : command.rows()) {
                 text.append(wrapped("  " + row.option().usage(), OPTION_COLUMN, row.text()));
+            }
+            if (command.rows().stream().anyMatch(row -> row.text().contains("the local "))) {
+                text.append("\nThe local cluster is " + BalanceCommandLine.DEFAULT_SERVER
+                        + ", or else the demo, cluster or lesson of this folder.\n");
             }
             text.append('\n').append(wrapped("", 0, "Exit code: " + command.exitCodes() + ", 2 for wrong usage."));
         }

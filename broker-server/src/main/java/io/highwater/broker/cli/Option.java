@@ -45,7 +45,14 @@ enum Option {
     HTTP_PORT("PORT", "--http-port"),
     ADVERTISE("LIST", "--advertise"),
     DIR("DIR", "--dir"),
-    SECURE("", "--secure");
+    SECURE("", "--secure"),
+    KEYS("", "--keys"),
+    PARTITION("NUMBER", "--partition"),
+    FROM("TIME", "--from"),
+    OFFSET("NUMBER", "--offset"),
+    FOLLOW("", "--follow"),
+    COUNT("NUMBER", "--count"),
+    GROUP("NAME", "--group");
 
     private final String value;
 

@@ -40,7 +40,7 @@ import org.apache.kafka.common.internals.Topic;
 import org.jspecify.annotations.Nullable;
 
 /** {@code highwater restore}: says what comes back and restores one node, or finishes the restore of a running cluster. */
-record RestoreCommand(BackupConsole console) implements Command {
+record RestoreCommand(BackupConsole console, DefaultCluster otherwise) implements Command {
     @Override
     public int run(Arguments arguments) throws WrongUsageException, InterruptedException {
         if (TopicRestoreCommand.isMeant(arguments)) {
@@ -151,7 +151,7 @@ record RestoreCommand(BackupConsole console) implements Command {
 
     private int finish(Arguments arguments, @Nullable String named)
             throws WrongUsageException, IOException, InterruptedException {
-        ClusterConnection connection = arguments.cluster(BalanceCommandLine.DEFAULT_SERVER);
+        ClusterConnection connection = arguments.cluster(otherwise);
         ClusterConnection.Cluster cluster = connection.describe(List.of());
         console.note(connection.introduce(cluster));
         connection.checkAddresses(cluster);

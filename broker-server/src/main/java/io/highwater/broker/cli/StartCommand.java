@@ -5,11 +5,12 @@ import io.highwater.broker.boot.StartRefusedException;
 import io.highwater.broker.boot.StopRequest;
 import io.highwater.broker.cli.local.StopFile;
 import io.highwater.broker.config.BrokerConfig;
+import java.io.PrintStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** {@code highwater start}: runs one broker in the foreground until a signal or a fatal error. */
-final class StartCommand implements Command {
+record StartCommand(PrintStream err) implements Command {
     private static final Logger LOG = LoggerFactory.getLogger(StartCommand.class);
 
     @Override
@@ -33,6 +34,10 @@ final class StartCommand implements Command {
                 return 0;
             }
             throw e;
+        }
+        // A container does not know the addresses at which a person reaches it.
+        if (broker.isNew() && config.isBroker() && !Container.IS_ENTRY) {
+            err.print(FirstSteps.of(config, broker.ports()));
         }
         stop.await();
         awaitHalt(stop);

@@ -34,8 +34,8 @@ final class UsageRules {
         List<String> operands = arguments.operands();
         int maxOperands = switch (command) {
             case VERIFY, CLUSTER, LESSON -> Integer.MAX_VALUE;
-            case WHY, BACKUP -> 2;
-            case DRAIN, CAN_STOP, RESTORE -> 1;
+            case WHY, BACKUP, PRODUCE -> 2;
+            case DRAIN, CAN_STOP, RESTORE, CONSUME -> 1;
             default -> 0;
         };
         if (operands.size() > maxOperands) {
@@ -48,6 +48,11 @@ final class UsageRules {
         switch (command) {
             case DOCTOR, VERIFY -> checkNodeOrCluster(arguments);
             case WHY -> checkWhy(arguments);
+            case PRODUCE, CONSUME -> {
+                exclude(arguments, Option.JSON, Option.KEYS);
+                exclude(arguments, Option.FROM, Option.OFFSET);
+                RecordsCommand.check(arguments);
+            }
             case DRAIN, BALANCE, CAN_STOP -> checkMoves(arguments);
             case BACKUP -> checkBackup(arguments);
             case RESTORE -> checkRestore(arguments);
@@ -68,6 +73,12 @@ final class UsageRules {
             switch (given.option()) {
                 case CONFIG, COMMAND_CONFIG -> checkPath(value);
                 case WAIT -> checkNumber(value, "--wait takes seconds");
+                case PARTITION -> checkNumber(value, "--partition takes a number");
+                case OFFSET, COUNT -> {
+                    if (!value.matches("\\d{1,18}")) {
+                        throw new WrongUsageException(given.option() + " takes a number from 0 on, not " + value);
+                    }
+                }
                 case KEEP -> {
                     if (!value.matches("[1-9]\\d{0,8}")) {
                         throw new WrongUsageException("--keep takes a number from 1 on, not " + value);

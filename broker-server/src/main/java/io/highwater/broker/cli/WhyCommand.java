@@ -10,8 +10,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /** {@code highwater why}, alone or with {@code group NAME} or {@code topic NAME}: prints the answer of {@code /api/why}. */
-record WhyCommand(PrintStream out) implements Command {
-    static final String DEFAULT_URL = "http://127.0.0.1:9404";
+record WhyCommand(PrintStream out, DefaultCluster otherwise) implements Command {
+    private static final int DEFAULT_PORT = 9_404;
+    static final String DEFAULT_URL = "http://127.0.0.1:" + DEFAULT_PORT;
 
     private static final int TROUBLE = 3;
 
@@ -19,6 +20,14 @@ record WhyCommand(PrintStream out) implements Command {
     public int run(Arguments arguments) throws WrongUsageException, InterruptedException {
         String url = arguments.value(Option.URL);
         ClusterConnection client = url == null ? arguments.client().withAcceptedLogin() : arguments.client();
+        if (url == null && !client.namesCluster()) {
+            if (DefaultCluster.listens(DEFAULT_PORT)) {
+                otherwise.shell().note("using " + DEFAULT_URL + " (the default address)");
+            } else if (!otherwise.running().isEmpty()) {
+                client = client.at(otherwise.choose(false, arguments.has(Option.COMMAND_CONFIG)))
+                        .withAcceptedLogin();
+            }
+        }
         List<String> subject = arguments.operands();
         String query = subject.isEmpty()
                 ? ""

@@ -329,6 +329,19 @@ class LauncherTest {
     }
 
     @Test
+    void aCloneFetchesKafkasToolsOnceAndOnlyForATool() throws Exception {
+        Files.writeString(directory.resolve("release"), "JAVA_VERSION=\"17\"\n");
+        bash("mkdir bin console; cp \"$1\" bin; touch -t 202001010000 pom.xml console/pom.xml;"
+                + " printf '#!/bin/sh\\necho \"$@\"' | tee mvnw > bin/java; chmod +x mvnw bin/*");
+        String run =
+                "unset HIGHWATER_MVN; JAVA_HOME=$PWD; . bin/highwater; prepare() { :; }; use_archive() { :; }; run ";
+
+        assertThat(bash(run + "start")).doesNotContain("fetching", "target/tools");
+        assertThat(bash(run + "kafka-topics.sh --list")).contains("fetching").endsWith("kafka-topics.sh --list");
+        assertThat(bash(run + "kafka-acls")).contains("target/tools/lib/*").doesNotContain("fetching");
+    }
+
+    @Test
     void helpBeginsWithWhatACommandIsFor() throws Exception {
         assertThat(bash("usage \"$1\"")).startsWith("highwater: ");
     }

@@ -138,6 +138,13 @@ class SpellingsTest {
         backup -c f                          | backup does not take --config
         backup list --bootstrap-server h:1                          | it reads the store
         backup delete                          | needs the id
+        topics                                 | did you mean kafka-topics?
+        produce                                | needs a topic
+        produce a/b                            | no valid name
+        produce t --json --keys                | do not go together
+        produce t --set ack=1                  | has no setting ack
+        consume t --offset -1                  | from 0 on
+        consume t --from 42                    | --offset takes an offset
         backup --exclude-topics *a                          | may end in *
         backup list x                          | does not take x
         backup verify latest                          | latest is no id
@@ -153,7 +160,7 @@ class SpellingsTest {
         restore --bootstrap-server h:1 --topics __consumer_offsets | is internal
         restore --bootstrap-server h:1 --topics a --until 2026-12-29T14:00 | has no zone
         restore --bootstrap-server h:1 --topics a --broker-ids 1 | takes no broker ids
-        doctor --json                          | it is for verify, why, drain, balance, can-stop, backup, restore (see highwater doctor --help)
+        doctor --json                          | it is for verify, produce, consume, why, drain, balance, can-stop, backup, restore (see highwater doctor --help)
         drain 1 --dry-run=false                | --dry-run takes no value
         why group --url http://a:1             | why takes nothing, group NAME or topic NAME
         why group a b                          | why does not take b

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -166,7 +167,11 @@ class ClientFilesIT {
         String address = Objects.requireNonNull(ADDRESSES.get(each.node()));
 
         assertThat(worksWithKafka(file, address, each.worksWithKafka())).isEqualTo(each.worksWithKafka());
-        COMMANDS.forEach((command, reached) -> {
+        Map<String, String> commands = new LinkedHashMap<>(COMMANDS);
+        Files.writeString(directory.resolve("store.txt"), "a line");
+        commands.put("produce lines STORE.txt", "");
+        commands.put("consume lines", "a line");
+        commands.forEach((command, reached) -> {
             CommandRun run = run(command, "--bootstrap-server=" + address, "--command-config=" + file);
             if (each.cause() == null) {
                 assertThat(run.out()).as("%s: %s", command, run.err()).contains(reached);

@@ -73,7 +73,7 @@ class ManualCommandsIT {
 
         List<String> first = next("Highwater").lines().toList();
         assertThat(first).hasSize(2).last().asString().startsWith("./mvnw verify"); // which runs this test
-        Terminal.Job broker = terminal.start(home, first.get(0)).awaitLine("serves after");
+        Terminal.Job broker = terminal.start(home, first.get(0)).awaitLine("bin/highwater consume greetings");
         assertThat(terminal.run(home, next("Highwater"))).contains("hello");
         broker.stop();
         assertThat(next("Kill a broker")).startsWith("bin/highwater demo "); // which PrometheusIT runs

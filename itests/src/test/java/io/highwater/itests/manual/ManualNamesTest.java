@@ -123,10 +123,11 @@ class ManualNamesTest {
     @Test
     void eachCommandOfHighwaterIsInItsHelp() throws IOException {
         String help = CommandRun.of("--help").out();
+        String tools = ManualPage.of("packaging/kafka-tool").text();
         for (ManualPage page : ManualPage.all()) {
             assertThat(page.names("(?m)(?:^|`|\\$ )(?:bin/)?highwater ([a-z][a-z-]+)"))
                     .as("%s", page.path())
-                    .allMatch(command -> help.contains("\n  " + command + " "));
+                    .allMatch(command -> help.contains("\n  " + command + " ") || tools.contains(" " + command + ")"));
         }
     }
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs every command of the lesson on replication as it is printed, and compares its output with the page. Needs kcat and
+ * Runs every command of the lesson on replication as it is printed, and compares its output with the page. Needs
  * curl. With {@code -Dhighwater.lesson.pause.minutes=N}, the reader pauses while fetches are held, both followers lag and
  * a producer waits.
  */
@@ -33,7 +33,7 @@ class ReplicationLessonIT {
 
     private record Step(String command, String output) {
         boolean onlyLooks() {
-            return command.matches("(bin/highwater lesson show|kcat -C|curl -s|cat|grep).*");
+            return command.matches("(bin/highwater (lesson show|consume)|curl -s|cat|grep).*");
         }
     }
 

@@ -84,7 +84,15 @@ public final class ClusterConnection {
      * @throws StartRefusedException if the file cannot be read, or Kafka's client refuses a value
      */
     public static ClusterConnection of(@Nullable String servers, @Nullable Path file) {
-        Map<String, String> overrides = servers == null ? Map.of() : Map.of(BOOTSTRAP_SERVERS_CONFIG, servers);
+        return of(servers, file, Map.of());
+    }
+
+    /** The same with settings that override the file. */
+    public static ClusterConnection of(@Nullable String servers, @Nullable Path file, Map<String, String> settings) {
+        Map<String, String> overrides = new HashMap<>(settings);
+        if (servers != null) {
+            overrides.put(BOOTSTRAP_SERVERS_CONFIG, servers);
+        }
         try {
             return new ClusterConnection(file == null ? overrides : SettingsFile.read(file, overrides));
         } catch (IOException | InvalidSettingException e) {

@@ -4,6 +4,8 @@ import io.highwater.broker.boot.StartRefusedException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -38,6 +40,19 @@ public final class BackgroundNodes {
             processes.find(folder.node(id)).ifPresent(process -> running.put(id, process));
         }
         return running;
+    }
+
+    /** For clients, of the brokers that run; those that are paused come last. */
+    public List<String> brokerAddresses() throws IOException {
+        List<String> addresses = new ArrayList<>();
+        List<String> paused = new ArrayList<>();
+        for (var node : running().entrySet()) {
+            if (!folder.isLesson() || node.getKey() < folder.nodes()) { // the lesson's last node is its controller
+                (processes.isPaused(node.getValue()) ? paused : addresses).add(folder.address(node.getKey()));
+            }
+        }
+        addresses.addAll(paused);
+        return addresses;
     }
 
     /** One line of {@code cluster status}. */

@@ -1,0 +1,203 @@
+package io.highwater.broker.cli.records;
+
+import io.highwater.broker.boot.Reason;
+import io.highwater.broker.boot.StartRefusedException;
+import io.highwater.broker.config.TextEncodings;
+import io.highwater.broker.thread.Threads;
+import io.highwater.coordination.history.Phrases;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerConfig;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.NotEnoughReplicasException;
+import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One run of {@code highwater produce}. A thread of its own reads and sends, because a read of standard input cannot be
+ * interrupted, and a failed write or a signal must end the command while no line comes.
+ */
+public final class LineProducer {
+    /** The producer bounds only their bytes, and a short record costs far more heap than that. */
+    private static final int MAX_PENDING_RECORDS = 20_000;
+
+    private static final int DEFAULT_REQUEST_BYTES = 1 << 20;
+
+    /** JSON needs up to six characters for a byte. */
+    private static final int MAX_CHARS_PER_BYTE = 7;
+
+    /** A record has the time of so many calls, which lets it outlast a failover. */
+    private static final int CALLS_PER_DELIVERY = 3;
+
+    private final ChosenTopic topic;
+    private final LineFormat format;
+    private final Shell shell;
+    private final Deliveries deliveries = new Deliveries();
+    private final Semaphore room = new Semaphore(MAX_PENDING_RECORDS);
+    private final CountDownLatch end = new CountDownLatch(1);
+    private final AtomicLong uncommitted = new AtomicLong();
+    private volatile boolean isInterrupted;
+
+    public LineProducer(ChosenTopic topic, LineFormat format, Shell shell) {
+        this.topic = topic;
+        this.format = format;
+        this.shell = shell;
+    }
+
+    /**
+     * Returns the exit code, when each record that was sent has its answer.
+     *
+     * @param file null for standard input
+     */
+    public int run(@Nullable InputStream file) throws InterruptedException {
+        boolean isTyped = file == null && shell.readsFromTerminal();
+        Map<String, Object> settings = settings();
+        try (Progress progress = new Progress(shell.err(), shell.notesToTerminal() && !isTyped);
+                var producer = new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
+            var unused = topic.among(producer.partitionsFor(topic.name()));
+            long maxBytes = Long.parseLong(String.valueOf(settings.get(ProducerConfig.MAX_REQUEST_SIZE_CONFIG))
+                    .strip());
+            shell.onSignal().accept(() -> {
+                isInterrupted = true;
+                end.countDown();
+            });
+            if (isTyped) {
+                shell.note("each line that you type is a record; Ctrl-C ends");
+            }
+            Threads.create("highwater-input", () -> sendAll(file == null ? shell.in() : file, maxBytes, producer))
+                    .start();
+            while (!end.await(Progress.INTERVAL_MS, TimeUnit.MILLISECONDS)) {
+                deliveries.show(progress);
+            }
+            if (isInterrupted && room.availablePermits() < MAX_PENDING_RECORDS) {
+                shell.note("waiting for the records that were sent; a second Ctrl-C ends at once");
+            }
+        } catch (KafkaException e) {
+            throw topic.failure(e);
+        }
+        return report();
+    }
+
+    private Map<String, Object> settings() {
+        Map<String, Object> settings = topic.cluster().settings();
+        long callMs = topic.cluster().timeoutMs();
+        long requestMs = ((Number) settings.getOrDefault(ProducerConfig.REQUEST_TIMEOUT_MS_CONFIG, 0)).longValue();
+        settings.putIfAbsent(ProducerConfig.MAX_BLOCK_MS_CONFIG, callMs);
+        settings.putIfAbsent(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, (int)
+                Math.min(Integer.MAX_VALUE, CALLS_PER_DELIVERY * Math.max(callMs, requestMs)));
+        settings.putIfAbsent(ProducerConfig.MAX_REQUEST_SIZE_CONFIG, DEFAULT_REQUEST_BYTES);
+        if (settings.remove(ProducerConfig.TRANSACTIONAL_ID_CONFIG) != null) {
+            shell.note("transactional.id is ignored: produce uses no transaction");
+        }
+        return settings;
+    }
+
+    private void sendAll(InputStream input, long maxBytes, KafkaProducer<byte[], byte[]> producer) {
+        long number = 1;
+        long largestBytes = 0;
+        try {
+            BufferedReader lines = TextEncodings.lines(input, MAX_CHARS_PER_BYTE * maxBytes);
+            for (String line = lines.readLine(); line != null && end.getCount() > 0; line = lines.readLine()) {
+                if (number == 1 && format != LineFormat.JSON && JsonLines.looksSaved(line)) {
+                    shell.note("line 1 looks like a saved record, but only --json reads it as one");
+                }
+                if (format != LineFormat.JSON || !line.isBlank()) {
+                    LineRecord record = format.read(line);
+                    if (record.sizeBytes() > largestBytes) {
+                        largestBytes = record.sizeBytes();
+                        sendAlone(number, record, producer);
+                    } else {
+                        send(number, record, producer);
+                    }
+                }
+                number++;
+            }
+        } catch (IOException | RuntimeException e) {
+            if (end.getCount() > 0) { // otherwise the producer was closed under this thread
+                deliveries.onFailed(number, Phrases.cut(Reason.of(e)), false);
+            }
+        } finally {
+            end.countDown();
+        }
+    }
+
+    /**
+     * For the largest record so far, which the topic may refuse. In a batch with a short one, Kafka's producer would repeat it
+     * until its timeout, and later lines would be written meanwhile.
+     */
+    private void sendAlone(long line, LineRecord record, KafkaProducer<byte[], byte[]> producer) {
+        producer.flush();
+        send(line, record, producer);
+        producer.flush();
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // the callback gets the result
+    private void send(long line, LineRecord record, KafkaProducer<byte[], byte[]> producer) {
+        boolean isUncommitted = record.isUncommitted(); // the callback must not hold the record's bytes
+        long sizeBytes = record.sizeBytes();
+        room.acquireUninterruptibly();
+        if (end.getCount() == 0) {
+            return;
+        }
+        producer.send(
+                new ProducerRecord<>(
+                        topic.name(),
+                        topic.partition(),
+                        record.timestamp(),
+                        record.key(),
+                        record.value(),
+                        record.headers()),
+                (written, failure) -> {
+                    if (failure == null) {
+                        deliveries.onWritten(line, sizeBytes);
+                        uncommitted.addAndGet(isUncommitted ? 1 : 0);
+                    } else {
+                        deliveries.onFailed(
+                                line,
+                                reasonOf(failure),
+                                failure instanceof RetriableException
+                                        && !(failure instanceof NotEnoughReplicasException));
+                        end.countDown();
+                    }
+                    room.release();
+                });
+    }
+
+    private String reasonOf(Exception failure) {
+        if (failure instanceof TimeoutException) {
+            return "the cluster has not acknowledged it in time; " + topic.whereToAsk();
+        }
+        if (failure instanceof NotEnoughReplicasException) {
+            return "there are not enough in-sync replicas";
+        }
+        return failure instanceof RecordTooLargeException
+                ? "the record is too large for --set max.request.size, or for the topic's max.message.bytes: "
+                        + Reason.of(failure)
+                : Reason.of(failure);
+    }
+
+    private int report() {
+        if (uncommitted.get() > 0) {
+            shell.note("records of aborted or undecided transactions were written as ordinary ones: " + uncommitted);
+        }
+        String failure = deliveries.failure();
+        if (failure != null) {
+            throw new StartRefusedException(Phrases.printable(failure));
+        }
+        if (isInterrupted || shell.notesToTerminal()) {
+            shell.note(deliveries.count());
+        }
+        return isInterrupted ? Shell.INTERRUPTED : 0;
+    }
+}

@@ -1,0 +1,129 @@
+package io.highwater.broker.cli.records;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TimeoutException;
+
+/**
+ * Moves a consumer through a {@link ReadRange}. The end is found by positions, not by records, because the last offsets
+ * may be transaction markers, aborted, or compacted away.
+ */
+final class TopicCursor {
+    private static final Duration POLL = Duration.ofMillis(200);
+
+    /** After so long without a record, it asks whether the leaders are still there, and waits as long for them. */
+    private static final Duration PROBE = Duration.ofSeconds(2);
+
+    private final KafkaConsumer<byte[], byte[]> consumer;
+    private final ChosenTopic topic;
+    private final ReadRange range;
+    private final Shell shell;
+
+    /** Exclusive; empty if it follows. */
+    private final Map<TopicPartition, Long> ends = new HashMap<>();
+
+    /** Spent in {@link #poll} since the last sign of life. The time that a slow reader of the output takes is not in it. */
+    private Duration waited = Duration.ZERO;
+
+    TopicCursor(KafkaConsumer<byte[], byte[]> consumer, ChosenTopic topic, ReadRange range, Shell shell) {
+        this.consumer = consumer;
+        this.topic = topic;
+        this.range = range;
+        this.shell = shell;
+    }
+
+    void begin(Map<TopicPartition, Long> highWatermarks) {
+        consumer.assign(highWatermarks.keySet());
+        Map<TopicPartition, Long> readable = consumer.endOffsets(highWatermarks.keySet());
+        range.firstOffsets(consumer, readable).forEach((partition, first) -> {
+            long end = Objects.requireNonNull(readable.get(partition));
+            consumer.seek(partition, first);
+            if (range.follows()) {
+                return;
+            }
+            ends.put(partition, end);
+            if (end < highWatermarks.getOrDefault(partition, end)) {
+                shell.note(partition + " is read up to an open transaction at offset " + end
+                        + "; --set isolation.level=read_uncommitted reads on");
+            } else if (first > end) {
+                shell.note(partition + " ends at offset " + end + ", before " + first);
+            }
+        });
+    }
+
+    /** Stops fetching the partitions that are at their end, and says whether others remain. */
+    boolean pauseEnded() {
+        List<TopicPartition> ended = ends.keySet().stream()
+                .filter(each -> consumer.position(each) >= endOf(each))
+                .toList();
+        consumer.pause(ended);
+        return range.follows() || ended.size() < ends.size();
+    }
+
+    long endOf(TopicPartition partition) {
+        return ends.getOrDefault(partition, Long.MAX_VALUE);
+    }
+
+    /** The records may reach beyond {@link #endOf}. Fails if nothing moves for the time of one call. */
+    ConsumerRecords<byte[], byte[]> poll() {
+        long startNanos = System.nanoTime();
+        ConsumerRecords<byte[], byte[]> records = ConsumerRecords.empty();
+        try {
+            assignNewPartitions();
+            records = consumer.poll(POLL);
+        } catch (OffsetOutOfRangeException e) {
+            e.offsetOutOfRangePartitions().forEach(this::seekNearest);
+        }
+        Duration limit = Duration.ofMillis(topic.cluster().timeoutMs()).plus(PROBE);
+        if (!records.nextOffsets().isEmpty() || (range.follows() && waited.compareTo(PROBE) > 0 && leadersAnswer())) {
+            waited = Duration.ZERO;
+        } else if (waited.compareTo(limit) > 0) {
+            throw new TimeoutException("the next records do not come; " + topic.whereToAsk());
+        } else {
+            waited = waited.plusNanos(System.nanoTime() - startNanos);
+        }
+        return records;
+    }
+
+    /** Also notices that the topic was deleted. The consumer answers from its metadata. */
+    private void assignNewPartitions() {
+        List<TopicPartition> all;
+        try {
+            all = topic.among(consumer.partitionsFor(topic.name(), PROBE));
+        } catch (TimeoutException e) {
+            return; // counts as waiting
+        }
+        Set<TopicPartition> known = consumer.assignment();
+        if (range.follows() && all.size() > known.size()) {
+            consumer.assign(all);
+            all.stream().filter(each -> !known.contains(each)).forEach(each -> consumer.seek(each, 0));
+        }
+    }
+
+    private void seekNearest(TopicPartition partition, long missing) {
+        long start = Objects.requireNonNull(
+                consumer.beginningOffsets(List.of(partition)).get(partition));
+        long end =
+                Objects.requireNonNull(consumer.endOffsets(List.of(partition)).get(partition));
+        long nearest = Math.max(start, Math.min(missing, end));
+        shell.note(partition + " has no offset " + missing + ": going on at " + nearest);
+        consumer.seek(partition, nearest);
+        ends.computeIfPresent(partition, (same, former) -> Math.min(former, end));
+    }
+
+    private boolean leadersAnswer() {
+        try {
+            return !consumer.endOffsets(consumer.assignment(), PROBE).isEmpty();
+        } catch (TimeoutException e) {
+            return false;
+        }
+    }
+}

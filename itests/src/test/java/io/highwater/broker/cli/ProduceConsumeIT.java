@@ -1,0 +1,333 @@
+package io.highwater.broker.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.highwater.broker.cli.records.Shell;
+import io.highwater.testkit.HighwaterTestCluster;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PipedInputStream;
+import java.io.PipedOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+class ProduceConsumeIT {
+    private static final AtomicInteger TOPICS = new AtomicInteger();
+    private static HighwaterTestCluster cluster;
+    private static Admin admin;
+
+    private final String topic = "t" + TOPICS.incrementAndGet();
+    private final CompletableFuture<Runnable> ctrlC = new CompletableFuture<>();
+    private String terminals = "";
+
+    @BeforeAll
+    static void start() {
+        cluster = HighwaterTestCluster.builder()
+                .config("auto.create.topics.enable", "false")
+                .config("log.retention.ms", "-1")
+                .start();
+        admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()));
+    }
+
+    @AfterAll
+    static void stop() {
+        admin.close();
+        cluster.close();
+    }
+
+    @BeforeEach
+    void createTopic() {
+        cluster.createTopic(topic, 1, 1, Map.of("max.message.bytes", "100000"));
+    }
+
+    static LongStream seeds() {
+        return Long.getLong("seed") == null ? LongStream.range(0, 4) : LongStream.of(Long.getLong("seed"));
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void anyRecordKeepsItsBytesThroughConsumeAndProduce(long seed) {
+        Random random = new Random(seed);
+        try (var producer = producer(Map.of())) {
+            for (int i = 0; i < 500; i++) {
+                var record = new ProducerRecord<>(
+                        topic, 0, random.nextLong(1L << random.nextInt(41)), anyBytes(random), anyBytes(random));
+                random.ints(random.nextInt(4), 0, 3)
+                        .forEach(length -> record.headers().add(anyText(random, length), anyBytes(random)));
+                var unused = producer.send(record);
+            }
+        }
+        cluster.createTopic(topic + "-copy", 1);
+        terminals = seed % 2 == 0 ? "" : "1";
+
+        CommandRun copy = run("produce TOPIC-copy --json", consume(" --json"));
+
+        assertThat(copy).isEqualTo(new CommandRun(0, "", ""));
+        assertThat(stored(topic + "-copy")).hasSize(500).isEqualTo(stored(topic));
+    }
+
+    @Test
+    void theFileOfThePageIsSentAgain(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("dead.jsonl"), """
+            {"topic":"dead","partition":5,"offset":9,"timestamp":7,"transaction":"ABORTED","key":"","value":null,\
+            "headers":[{"key":{"base64":"aA=="},"value":null},{"key":"h","value":{"base64":"/w=="}}]}
+            """, StandardCharsets.UTF_16);
+
+        CommandRun run = CommandRun.of(
+                "produce", topic, file.toString(), "--json", "--bootstrap-server", cluster.bootstrapServers());
+
+        assertThat(run.err()).contains("aborted");
+        assertThat(stored(topic)).containsExactly("7 [] null [h=null, h=[-1]]");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        {"value":"a","cut":true}              | has cut this record
+        {"value":"a"                          | not one JSON object
+        {"value":"a"}{"value":"b"}            | not one JSON object
+        {"value":"a","value":"b"}             | Duplicate
+        [1]                                   | no object
+        {"value":"a","kye":"b"}               | kye
+        {"value":{"id":1}}                    | must be a string
+        {"value":{"base64":"?"}}              | not Base64
+        {"value":"\\ud800"}                   | surrogate
+        {"value":"a","headers":{"a":"b"}}     | must be a list
+        {"value":"a","timestamp":"yesterday"} | milliseconds
+        """)
+    void aBadLineIsNamedAndEndsTheInput(String line, String cause) {
+        CommandRun run = run("produce TOPIC --json", "{\"value\":\"1\"}\r\n\r\n" + line + "\n{\"value\":\"4\"}");
+
+        assertFails(run, "line 3: ", cause, "1 record was written.");
+        assertThat(stored(topic)).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"200000, too large", "2000000, too large", "8000000, no line end"})
+    void aLongLineIsNamedWithTheTrueCount(int length, String cause) {
+        CommandRun run = run("produce TOPIC", "a\nb\n" + "c".repeat(length) + "\nd\n");
+
+        assertFails(run, "line 3: ", cause, "2 records were written.");
+        assertThat(stored(topic)).hasSize(2);
+    }
+
+    @Test
+    void linesHaveKeysIfAskedAndCannotControlATerminal() {
+        assertFails(
+                run("produce TOPIC --keys", "k\ta\tb\n\t\u001b[2J\nk\t\nnone"), "line 4: it has no tab", "3 records");
+
+        assertThat(consume(" --keys")).isEqualTo("k\ta\tb\n\t\u001b[2J\nk\t\n");
+        terminals = "1";
+        assertThat(consume("")).isEqualTo("a\tb\n\\u001b[2J\n\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--offset 1, 23",
+        "--offset 9, ''",
+        "--from start --count 2, 12",
+        "--from end, ''",
+        "--from 1600000002, 23",
+        "--from now, ''"
+    })
+    void itBeginsWhereItIsAsked(String options, String values) {
+        run("produce TOPIC --json", "123".replaceAll(".", "{\"value\":\"$0\",\"timestamp\":160000000$0\\000}\n"));
+
+        assertThat(consume(" " + options).replace("\n", "")).isEqualTo(values);
+    }
+
+    @Test
+    void deletedOffsetsAreNamedAndPassed() throws Exception {
+        run("produce TOPIC", "a\nb");
+        admin.deleteRecords(Map.of(new TopicPartition(topic, 0), RecordsToDelete.beforeOffset(1)))
+                .all()
+                .get();
+
+        CommandRun run = run("consume TOPIC --offset 0", "");
+
+        assertThat(run.out()).isEqualTo("b\n");
+        assertThat(run.err()).contains("has no offset 0: going on at 1");
+    }
+
+    @Test
+    void itEndsBehindAbortedRecordsAndBeforeAnOpenTransaction() throws Exception {
+        run("produce TOPIC", "a");
+        try (var producer = producer(Map.of("transactional.id", topic))) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>(topic, new byte[1])).get();
+            producer.abortTransaction();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>(topic, new byte[1])).get();
+
+            CommandRun run = run("consume TOPIC --group TOPIC", "");
+
+            assertThat(run.out()).isEqualTo("a\n");
+            assertThat(run.err()).contains("open transaction at offset 3");
+            assertThat(run.exitCode()).isZero();
+        }
+    }
+
+    @Test
+    void onlyWhatIsPrintedForAGroupIsCommitted() throws IOException {
+        run("produce TOPIC", "a\nb\nc");
+        OutputStream closed = OutputStream.nullOutputStream();
+        closed.close();
+
+        consume(" --set group.id=TOPIC --set enable.auto.commit=true");
+        run("consume TOPIC --group TOPIC", InputStream.nullInputStream(), closed);
+
+        assertThat(consume(" --group TOPIC --count 1")).isEqualTo("a\n");
+        assertThat(consume(" --group TOPIC")).isEqualTo("b\nc\n");
+        assertThat(consume(" --group TOPIC")).isEmpty();
+    }
+
+    @Test
+    void itFollowsNewPartitionsUntilASignal() throws Exception {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        var following = CompletableFuture.supplyAsync(() -> run(
+                "consume TOPIC --follow --from end --set metadata.max.age.ms=100", InputStream.nullInputStream(), out));
+        Runnable signal = ctrlC.get();
+
+        admin.createPartitions(Map.of(topic, NewPartitions.increaseTo(2))).all().get();
+        cluster.awaitSameMetadata();
+        run("produce TOPIC --partition 1", "new");
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> out.toString(UTF_8).equals("new\n"));
+        signal.run();
+
+        assertThat(following.get().exitCode()).isZero();
+    }
+
+    @Test
+    void aTypedLineIsSentAtOnceAndASignalEndsWithTheCount() throws Exception {
+        try (PipedOutputStream keyboard = new PipedOutputStream()) {
+            InputStream in = new PipedInputStream(keyboard);
+            keyboard.write("a\n".getBytes(UTF_8));
+            var typing = CompletableFuture.supplyAsync(() -> run("produce TOPIC", in, OutputStream.nullOutputStream()));
+            cluster.awaitRecords(topic, 1);
+
+            ctrlC.get().run();
+
+            assertThat(typing.get().err()).contains("1 record was written");
+            assertThat(typing.get().exitCode()).isEqualTo(130);
+        }
+    }
+
+    @Test
+    void whatDoesNotExistIsNamed() {
+        assertFails(run("consume none", ""), "there is no topic none");
+        assertFails(run("consume TOPIC --partition 1", ""), "has no partition 1");
+        assertFails(run("produce TOPIC --partition 1", "a"), "has no partition 1");
+        assertFails(run("produce TOPIC none", ""), "cannot read the file none");
+    }
+
+    private static void assertFails(CommandRun run, String... causes) {
+        assertThat(run.err()).contains(causes).hasLineCount(1);
+        assertThat(run.exitCode()).isOne();
+    }
+
+    private String consume(String options) {
+        CommandRun run = run("consume TOPIC" + options, "");
+        assertThat(run.exitCode()).as(run.err()).isZero();
+        return run.out();
+    }
+
+    private CommandRun run(String line, String input) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        CommandRun run = run(line, new ByteArrayInputStream(input.getBytes(UTF_8)), out);
+        return new CommandRun(run.exitCode(), out.toString(UTF_8), run.err());
+    }
+
+    private CommandRun run(String line, InputStream in, OutputStream out) {
+        ByteArrayOutputStream err = new ByteArrayOutputStream();
+        Shell shell = new Shell(
+                in, new PrintStream(out, true, UTF_8), new PrintStream(err, true, UTF_8), terminals, ctrlC::complete);
+        String whole = line.replace("TOPIC", topic) + " --bootstrap-server " + cluster.bootstrapServers();
+        return new CommandRun(
+                Commands.run(whole.split(" ", -1), shell, new DefaultCluster(0, List.of(), shell)),
+                "",
+                err.toString(UTF_8));
+    }
+
+    private static KafkaProducer<byte[], byte[]> producer(Map<String, Object> more) {
+        Map<String, Object> settings = new HashMap<>(more);
+        settings.put("bootstrap.servers", cluster.bootstrapServers());
+        return new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
+    }
+
+    /** As Kafka's own consumer gets them. */
+    private static List<String> stored(String topic) {
+        List<String> records = new ArrayList<>();
+        TopicPartition partition = new TopicPartition(topic, 0);
+        Map<String, Object> settings = Map.of("bootstrap.servers", cluster.bootstrapServers(), "fetch.max.wait.ms", 10);
+        try (var consumer = new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+            consumer.assign(List.of(partition));
+            long end = consumer.position(partition);
+            consumer.seek(partition, 0);
+            while (records.size() < end) {
+                for (var each : consumer.poll(Duration.ofSeconds(1))) {
+                    records.add(each.timestamp() + " " + Arrays.toString(each.key()) + " "
+                            + Arrays.toString(each.value()) + " "
+                            + Stream.of(each.headers().toArray())
+                                    .map(header -> header.key() + "=" + Arrays.toString(header.value()))
+                                    .toList());
+                }
+            }
+        }
+        return records;
+    }
+
+    private static byte[] anyBytes(Random random) {
+        byte[] bytes = new byte[random.nextInt(1 << random.nextInt(9))];
+        random.nextBytes(bytes);
+        return switch (random.nextInt(4)) {
+            case 0 -> null;
+            case 1 -> bytes;
+            default -> anyText(random, bytes.length).getBytes(UTF_8);
+        };
+    }
+
+    private static String anyText(Random random, int length) {
+        int[] awkward = {'\n', '\r', '"', '\\', 0x85, 0x2028, 0xfeff, 0xfffd, 0x1f600};
+        int[] points = random.ints(length, 0, 300)
+                .map(each -> each < 200 ? each : awkward[each % awkward.length])
+                .toArray();
+        return new String(points, 0, length);
+    }
+}
