@@ -87,6 +87,7 @@ record DefaultCluster(int port, List<String> folders, Shell shell) {
         return running.stream().distinct().toList();
     }
 
+    @SuppressWarnings("AddressSelection") // nodes listen on this one, whichever the JVM prefers
     static boolean listens(int port) {
         try (Socket socket = new Socket()) {
             socket.connect(new InetSocketAddress(ClusterFolder.HOST, port), CONNECT_MS);

@@ -41,7 +41,7 @@ class DefaultClusterTest {
 
     @BeforeEach
     void listen() throws IOException {
-        usual = new ServerSocket(0, 50, InetAddress.getByName(ClusterFolder.HOST));
+        usual = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
         address = ClusterFolder.HOST + ":" + usual.getLocalPort();
         PrintStream err = new PrintStream(said, true, UTF_8);
         cluster = new DefaultCluster(

@@ -65,6 +65,9 @@ class HelpTest {
             text.append("\n### highwater %s\n\n`%s`\n\n%s\n\n| Option | Meaning |\n| --- | --- |\n"
                     .formatted(command, command.usage(), Help.sentence(marked(command.summary()))));
             for (CommandTable.Row row : command.rows()) {
+                if (row.option() == Option.COMMAND_CONFIG) {
+                    continue; // the page describes it once
+                }
                 text.append("| `%s` | %s |\n".formatted(row.option().usage(), Help.sentence(marked(row.text()))));
             }
             text.append("\nExit code: %s, 2 for wrong usage.\n".formatted(marked(command.exitCodes())));

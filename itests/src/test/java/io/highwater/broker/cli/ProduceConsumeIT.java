@@ -148,7 +148,9 @@ class ProduceConsumeIT {
     @Test
     void linesHaveKeysIfAskedAndCannotControlATerminal() {
         assertFails(
-                run("produce TOPIC --keys", "k\ta\tb\n\t\u001b[2J\nk\t\nnone"), "line 4: it has no tab", "3 records");
+                run("produce TOPIC --keys", "k\ta\tb\n\t\u001b[2J\nk\t\n \nnone"),
+                "line 5: it has no tab",
+                "3 records");
 
         assertThat(consume(" --keys")).isEqualTo("k\ta\tb\n\t\u001b[2J\nk\t\n");
         terminals = "1";

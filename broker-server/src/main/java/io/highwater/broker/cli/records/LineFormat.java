@@ -17,6 +17,11 @@ public enum LineFormat {
     KEYS,
     JSON;
 
+    /** A blank line has none, unless it can be a value. */
+    boolean hasRecord(String line) {
+        return this == VALUES || !line.isBlank() || (this == KEYS && line.contains("\t"));
+    }
+
     /** Fails with what is wrong with the line. */
     LineRecord read(String line) throws IOException {
         return switch (this) {

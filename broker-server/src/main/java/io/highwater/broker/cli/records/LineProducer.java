@@ -112,7 +112,7 @@ public final class LineProducer {
                 if (number == 1 && format != LineFormat.JSON && JsonLines.looksSaved(line)) {
                     shell.note("line 1 looks like a saved record, but only --json reads it as one");
                 }
-                if (format != LineFormat.JSON || !line.isBlank()) {
+                if (format.hasRecord(line)) {
                     LineRecord record = format.read(line);
                     if (record.sizeBytes() > largestBytes) {
                         largestBytes = record.sizeBytes();
