@@ -167,7 +167,7 @@ class ProduceConsumeIT {
         "--from now, ''"
     })
     void itBeginsWhereItIsAsked(String options, String values) {
-        run("produce TOPIC --json", "123".replaceAll(".", "{\"value\":\"$0\",\"timestamp\":160000000$0\\000}\n"));
+        run("produce TOPIC --json", "123".replaceAll("\\d", "{\"value\":\"$0\",\"timestamp\":160000000$0\\000}\n"));
 
         assertThat(consume(" " + options).replace("\n", "")).isEqualTo(values);
     }
