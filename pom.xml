@@ -308,6 +308,8 @@
     <jspecify.version>1.0.0</jspecify.version>
     <micrometer.version>1.18.0</micrometer.version>
     <caffeine.version>3.3.1</caffeine.version>
+    <!-- Also in LivePage, and for its types in .ci/linters/package.json. -->
+    <uplot.version>1.6.30</uplot.version>
     <jose4j.version>0.9.7</jose4j.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
     <!-- The test kit is compiled with it, and runs with Spring 5 to 7. -->

@@ -18,6 +18,12 @@
       <artifactId>broker-server</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.webjars.npm</groupId>
+      <artifactId>uplot</artifactId>
+      <version>${uplot.version}</version>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <groupId>io.highwater</groupId>
       <artifactId>broker-server</artifactId>
       <version>${project.version}</version>

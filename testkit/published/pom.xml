@@ -184,6 +184,8 @@
                 <relocation><pattern>org.apache.kafka</pattern><shadedPattern>${shaded}.org.apache.kafka</shadedPattern></relocation>
                 <relocation><pattern>org.jose4j</pattern><shadedPattern>${shaded}.org.jose4j</shadedPattern></relocation>
                 <relocation><pattern>META-INF/vertx/vertx-version</pattern><shadedPattern>META-INF/highwater/vertx-version</shadedPattern></relocation>
+                <!-- A web application under test would serve what is in META-INF/resources. -->
+                <relocation><pattern>META-INF/resources/webjars</pattern><shadedPattern>META-INF/highwater/webjars</shadedPattern></relocation>
                 <relocation><pattern>net.jpountz</pattern><shadedPattern>${shaded}.net.jpountz</shadedPattern></relocation>
                 <relocation><pattern>io.netty</pattern><shadedPattern>${shaded}.io.netty</shadedPattern></relocation>
                 <relocation><pattern>io.vertx</pattern><shadedPattern>${shaded}.io.vertx</shadedPattern></relocation>

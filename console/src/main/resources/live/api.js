@@ -26,6 +26,13 @@
  */
 
 /**
+ * HistoryReport.
+ * @typedef {{wallMs: number, values: Record<string, number | undefined>, missing: number[]}} Point
+ * @typedef {{wallMs: number, kind: string, number: number}} Mark
+ * @typedef {{stepMs: number, topicId: string | null, points: Point[], marks: Mark[], gaps: string[]}} History
+ */
+
+/**
  * WhyReport.
  * @typedef {{memberId: string, clientId: string, host: string}} Member
  * @typedef {{cause: string, trouble: boolean, member: Member | null, text: string, cluster: boolean}} Finding
@@ -41,6 +48,7 @@
  *   : P extends `/api/records/${string}/${string}` ? unknown
  *   : P extends `/api/records/${string}` ? Step
  *   : P extends `/api/settings/${string}` ? {settings: Setting[]}
+ *   : P extends `/api/history?${string}` ? History
  *   : P extends '/api/usage' ? Usage
  *   : P extends '/api/why' | `/api/why?${string}` ? Report
  *   : unknown} Answer

@@ -3,6 +3,7 @@
 import { recordsAddress, topicAddress } from './address.js';
 import { byId, mark, rows, say } from './dom.js';
 import { gapOf, lagOf } from './group-list.js';
+import { HistoryCharts } from './history.js';
 import { SortedTable } from './table.js';
 import { WhyFacts } from './why.js';
 import { count, number } from './words.js';
@@ -23,6 +24,7 @@ const COLUMNS = [
 export class GroupPage {
   #table = new SortedTable(byId('group-partitions'), 'Partitions', COLUMNS, 'name');
   #facts = new WhyFacts();
+  #history = new HistoryCharts('group-history', ['lag']);
   #known;
   #name = '';
 
@@ -36,10 +38,12 @@ export class GroupPage {
     this.#name = name;
     say(byId('group-title'), name || '(no name)');
     mark(byId('group-why'), 'data-name', name);
+    this.#history.follow({ group: name });
     this.#facts.follow({ kind: 'group', name });
   }
 
   close() {
+    this.#history.stop();
     this.#facts.stop();
   }
 

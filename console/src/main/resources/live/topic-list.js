@@ -1,7 +1,8 @@
 // The table of all topics.
 
 import { keepInAddress, recordsAddress, topicAddress } from './address.js';
-import { byId, say } from './dom.js';
+import { byId, mark, say } from './dom.js';
+import { HistoryCharts } from './history.js';
 import { SortedTable } from './table.js';
 import { bytes, number, rate, UNKNOWN } from './words.js';
 
@@ -12,6 +13,9 @@ import { bytes, number, rate, UNKNOWN } from './words.js';
  * @typedef {{cluster?: Cluster, usage?: import('./api.js').Usage, groups?: import('./group-list.js').Groups}} Known
  * @typedef {Topic & {usage?: import('./api.js').TopicUsage, health: {state: string, text: string}}} Row
  */
+
+/** A longer table does not fit on the first screen, so the charts go above it. */
+const SHORT_TABLE = 12;
 
 const HEALTH = ['well', 'unknown', 'under', 'below', 'offline'];
 
@@ -51,6 +55,7 @@ export class TopicList {
   #table = new SortedTable(byId('topics'), 'Topics', COLUMNS, 'name');
   #filter = /** @type {HTMLInputElement} */ (byId('filter'));
   #internal = /** @type {HTMLInputElement} */ (byId('internal'));
+  #history = new HistoryCharts('cluster-history', ['partitions', 'latency', 'records', 'bytes']);
   #known;
 
   /** @param {Known} known */
@@ -66,6 +71,11 @@ export class TopicList {
   /** @param {import('./address.js').Address} address */
   open(address) {
     this.#filter.value = address.parameters.get('filter') ?? '';
+    this.#history.follow({});
+  }
+
+  close() {
+    this.#history.stop();
   }
 
   draw() {
@@ -74,6 +84,7 @@ export class TopicList {
       this.#table.show([], 'Asking the brokers.');
       return;
     }
+    mark(byId('view-topics'), 'data-long', cluster.topics.filter((topic) => !topic.internal).length > SHORT_TABLE);
     const wanted = this.#filter.value.trim();
     const usages = new Map(usage?.topics.map((each) => [each.name, each]));
     this.#table.show(cluster.topics

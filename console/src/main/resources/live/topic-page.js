@@ -3,6 +3,7 @@
 import { recordsAddress } from './address.js';
 import { byId, mark, say } from './dom.js';
 import { gapOf, GROUP_COLUMNS, topicsOf } from './group-list.js';
+import { HistoryCharts } from './history.js';
 import { Settings } from './settings.js';
 import { SortedTable } from './table.js';
 import { healthOf } from './topic-list.js';
@@ -14,6 +15,7 @@ export class TopicPage {
   #groups = new SortedTable(byId('topic-groups'), 'Groups, with their lag in this topic', GROUP_COLUMNS.filter((each) => !each.isMinor), '-lag');
   #settings = new Settings();
   #facts = new WhyFacts();
+  #history = new HistoryCharts('topic-history', ['records', 'bytes']);
   #known;
   #grid;
   #name = '';
@@ -34,10 +36,12 @@ export class TopicPage {
     mark(byId('topic-why'), 'data-name', name);
     mark(byId('topic-records'), 'href', recordsAddress(name));
     this.#settings.open(name);
+    this.#history.follow({ topic: name });
     this.#facts.follow({ kind: 'topic', name });
   }
 
   close() {
+    this.#history.stop();
     this.#facts.stop();
     this.#grid.show(null);
   }

@@ -7,6 +7,8 @@ import { bytes, count, rate } from './words.js';
 /** @import { Directory, TopicUsage, Usage } from './api.js' */
 
 const PERIOD_MS = 3000;
+/** A rate needs two answers that are a second apart, so the first ones follow each other sooner. */
+const FIRST_PAUSES_MS = [1100, 1100];
 
 /** @type {Map<string | null, string>} The last free space that each broker has told. */
 const lastSpace = new Map();
@@ -15,13 +17,13 @@ const lastSpace = new Map();
  * Fills the elements with data-space or data-trouble-of, for as long as the page is open.
  * @param {(usage: Usage) => void} onUsage gets each answer
  */
-export async function followUsage(onUsage) {
+export async function followUsage(onUsage, round = 0) {
   if (!document.hidden) {
     const usage = await ask('/api/usage').catch(() => ({ complete: false, brokers: [], topics: [] }));
     show(usage);
     onUsage(usage);
   }
-  setTimeout(() => followUsage(onUsage), PERIOD_MS);
+  setTimeout(() => followUsage(onUsage, round + 1), FIRST_PAUSES_MS[round] ?? PERIOD_MS);
 }
 
 /** @param {Usage} usage */

@@ -9,6 +9,9 @@ import { age, time } from './words.js';
 const PERIOD_MS = 2000;
 const FACTS_PERIOD_MS = 5000;
 
+/** The tables and charts of a page show these. The dialog still has their sentences. */
+const REPEATED = ['MEMBER', 'LAST_COMMITS', 'LAG', 'CONTENTS', 'READER', 'CATCHING_UP', 'PROGRESS_UNKNOWN'];
+
 /**
  * @typedef {Pick<Finding, 'cause' | 'trouble' | 'text'> & {cluster?: boolean}} Line a finding, or a sentence of the page
  * @typedef {{kind: string, name: string}} Subject
@@ -58,7 +61,8 @@ export class WhyFacts {
   #show(report) {
     mark(part('facts'), 'data-level', levelOf(report));
     say(part('facts-summary'), report.summary);
-    showLines(part('facts-lines'), linesOf(report).filter((line) => !line.cluster)); // those are on top of the page
+    const own = linesOf(report).filter((line) => !line.cluster); // the others are on top of the page
+    showLines(part('facts-lines'), own.filter((line) => line.trouble || !REPEATED.includes(line.cause)));
   }
 }
 

@@ -6,6 +6,7 @@ import io.highwater.broker.observe.plugin.ConsoleContext;
 import io.highwater.broker.observe.plugin.ConsolePlugin;
 import io.highwater.broker.time.Clock;
 import io.highwater.console.http.ApiRoutes;
+import io.highwater.console.http.HistoryRoute;
 import io.highwater.console.http.LivePage;
 import io.highwater.console.http.LiveStreams;
 import io.highwater.console.http.PeerSteps;
@@ -46,6 +47,7 @@ public final class ConsoleAssembly implements ConsolePlugin {
                         new WhyRoute(node.why(), steps, thread),
                         new RecordsRoute(node),
                         new SettingsRoute(node),
+                        new HistoryRoute(node),
                         new ApiRoutes(view, steps, new LiveStreams(view, thread), thread),
                         new LivePage(thread)),
                 stepMode,

@@ -87,7 +87,8 @@ final class BrokerAssembly {
                         status.isrHistory(),
                         node.metrics().replicas().isrChanges()),
                 node.network()::follow,
-                telemetry);
+                telemetry,
+                status.recordHistory());
         steps.done("following the metadata", feed::stop);
         status.serves(
                 partitions,

@@ -28,6 +28,7 @@ final class ImageDispatcher implements ImageListener {
     private final IsrWatch isrWatch;
     private final Consumer<ClientQuotas> quotas;
     private final ImageListener telemetry;
+    private final ImageListener history;
     private boolean stopped;
 
     ImageDispatcher(
@@ -37,7 +38,8 @@ final class ImageDispatcher implements ImageListener {
             GroupCoordination groups,
             IsrWatch isrWatch,
             Consumer<ClientQuotas> quotas,
-            ImageListener telemetry) {
+            ImageListener telemetry,
+            ImageListener history) {
         this.config = config;
         this.partitions = partitions;
         this.coordinators = coordinators;
@@ -45,6 +47,7 @@ final class ImageDispatcher implements ImageListener {
         this.isrWatch = isrWatch;
         this.quotas = quotas;
         this.telemetry = telemetry;
+        this.history = history;
     }
 
     /** Ignores all further changes, because the broker stops. Waits for a change that is being handled. */
@@ -61,6 +64,7 @@ final class ImageDispatcher implements ImageListener {
                 () -> isrWatch.onChange(change),
                 () -> config.onChange(change),
                 () -> telemetry.onChange(change),
+                () -> history.onChange(change),
                 () -> coordinators.onChange(change),
                 () -> configureGroups(change),
                 () -> partitions.onChange(change),

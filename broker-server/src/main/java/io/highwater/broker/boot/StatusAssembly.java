@@ -16,6 +16,7 @@ import io.highwater.broker.inspection.journal.ReaderWatch;
 import io.highwater.broker.limits.StateLimit;
 import io.highwater.broker.metrics.GroupMetrics;
 import io.highwater.broker.net.ReachedAddress;
+import io.highwater.broker.observe.history.HistorySampler;
 import io.highwater.broker.observe.http.AnswerThread;
 import io.highwater.broker.observe.http.HttpEndpoint;
 import io.highwater.broker.observe.http.HttpPeers;
@@ -48,6 +49,7 @@ import io.highwater.broker.replicas.Partitions;
 import io.highwater.broker.security.HttpLogins;
 import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.ControlPlane;
+import io.highwater.controlplane.ImageListener;
 import io.highwater.coordination.group.GroupCoordination;
 import io.highwater.coordination.txn.TransactionCoordination;
 import io.vertx.core.Context;
@@ -74,6 +76,7 @@ final class StatusAssembly {
     private final Context httpContext;
     private final HttpPeers peers;
     private final AnswerThread thread;
+    private final TopicSettings settings;
     private final LintWatch lint;
     private final Inquiry why;
     private final Console console;
@@ -114,7 +117,7 @@ final class StatusAssembly {
         peers = new HttpPeers(httpContext, security, thread, node.identity().clusterId());
         steps.done("requests to other brokers", peers::close);
         onNewCertificates(peers::renewCertificates);
-        TopicSettings settings = new TopicSettings(name -> node.live().current().value(name));
+        settings = new TopicSettings(name -> node.live().current().value(name));
         lint = new LintWatch(status, controlPlane::image, settings, Clock.SYSTEM::wallMs);
         node.metrics().add(lint);
         why = new Inquiry(
@@ -275,6 +278,22 @@ final class StatusAssembly {
         var unusedToo = thread.every(SetbackWatch.PERIOD_MS, () -> {
             readers.expire();
             setbacks.look();
+        });
+    }
+
+    /** Begins to record the last hour, if HTTP can show it. The result needs the changes of the metadata. */
+    ImageListener recordHistory() {
+        HistorySampler sampler = new HistorySampler(status.nodeId(), status.history(), node.metrics(), settings);
+        if (node.config().http().port() >= 0) {
+            sampleLater(sampler);
+        }
+        return sampler;
+    }
+
+    private void sampleLater(HistorySampler sampler) {
+        thread.after(HistorySampler.delayMs(Clock.SYSTEM.wallMs()), () -> {
+            sampleLater(sampler);
+            sampler.sample(node.controlPlane()::image, node.controlPlane().activeController());
         });
     }
 

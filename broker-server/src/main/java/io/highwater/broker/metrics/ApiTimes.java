@@ -46,6 +46,10 @@ final class ApiTimes {
         known.record(nanos);
     }
 
+    Histogram total() {
+        return total;
+    }
+
     /** Requests answered so far. */
     long count() {
         return total.count();

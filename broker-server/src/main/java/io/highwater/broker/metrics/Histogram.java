@@ -18,7 +18,7 @@ final class Histogram {
     private static final int SUB_BUCKET_BITS = 3;
     private static final int SUB_BUCKETS = 1 << SUB_BUCKET_BITS;
     /** The last bucket starts at 2^45, ten hours in nanoseconds. */
-    private static final int BUCKETS = (45 - SUB_BUCKET_BITS + 2) * SUB_BUCKETS;
+    static final int BUCKETS = (45 - SUB_BUCKET_BITS + 2) * SUB_BUCKETS;
 
     private final AtomicLongArray counts = new AtomicLongArray(BUCKETS);
     private final LongAdder sum = new LongAdder();
@@ -51,18 +51,32 @@ final class Histogram {
         return sum.sum();
     }
 
-    /** Values at these quantiles over the window; 0 if there was none. */
-    synchronized double[] quantiles(double[] quantiles, long nowNanos) {
+    /** Of each bucket, since the start. */
+    long[] counts() {
         long[] now = new long[BUCKETS];
-        long total = 0;
         for (int i = 0; i < BUCKETS; i++) {
             now[i] = counts.get(i);
-            total += now[i] - windowStart[i];
+        }
+        return now;
+    }
+
+    /** Values at these quantiles between two results of {@link #counts}; 0 if there was none. */
+    static double[] quantiles(double[] quantiles, long[] before, long[] now) {
+        long total = 0;
+        for (int i = 0; i < BUCKETS; i++) {
+            total += now[i] - before[i];
         }
         double[] values = new double[quantiles.length];
         for (int i = 0; i < quantiles.length; i++) {
-            values[i] = total == 0 ? 0 : valueAt((long) Math.ceil(quantiles[i] * total), now);
+            values[i] = total == 0 ? 0 : valueAt((long) Math.ceil(quantiles[i] * total), before, now);
         }
+        return values;
+    }
+
+    /** Values at these quantiles over the window; 0 if there was none. */
+    synchronized double[] quantiles(double[] quantiles, long nowNanos) {
+        long[] now = counts();
+        double[] values = quantiles(quantiles, windowStart, now);
         if (nowNanos - rotatedAtNanos >= WINDOW_NANOS) {
             windowStart = nextWindowStart;
             nextWindowStart = now;
@@ -129,10 +143,10 @@ final class Histogram {
         return (lowerBound(bucket) + lowerBound(bucket + 1)) / 2.0;
     }
 
-    private double valueAt(long rank, long[] now) {
+    private static double valueAt(long rank, long[] before, long[] now) {
         long seen = 0;
         for (int i = 0; i < BUCKETS; i++) {
-            seen += now[i] - windowStart[i];
+            seen += now[i] - before[i];
             if (seen >= rank) {
                 return middle(i);
             }

@@ -59,6 +59,13 @@ public final class NetworkMetrics implements SeriesSource, MeterBinder {
 
     NetworkMetrics() {}
 
+    /** Null before the first request. */
+    @Nullable
+    Histogram totalTimes(ApiKeys api) {
+        RequestCounts ofApi = counts.get(api.id);
+        return ofApi == null ? null : ofApi.totalTimes();
+    }
+
     /** Who has logged in. */
     public LoginMetrics logins() {
         return logins;

@@ -103,6 +103,10 @@ final class RequestCounts implements ErrorCodes.Sink {
         return Errors.forCode((short) (place + LOWEST_CODE));
     }
 
+    Histogram totalTimes() {
+        return times.total();
+    }
+
     void writeRequests(SeriesWriter out) {
         for (int place = 0; place < MAX_VERSIONS; place++) {
             LongAdder counter = byVersion.get(place);

@@ -21,7 +21,33 @@ public final class TopicTraffic {
     final LongAdder malformed = new LongAdder();
     final LongAdder keyless = new LongAdder();
 
+    /** What {@link #takeGrowth} has returned so far. Guarded by the lock in {@link TrafficMetrics}. */
+    private Growth taken = Growth.NONE;
+
+    /** By how much the counters have grown. */
+    public record Growth(long recordsIn, long bytesIn, long bytesOut) {
+        static final Growth NONE = new Growth(0, 0, 0);
+
+        Growth plus(Growth other) {
+            return new Growth(recordsIn + other.recordsIn, bytesIn + other.bytesIn, bytesOut + other.bytesOut);
+        }
+
+        boolean isNone() {
+            return recordsIn == 0 && bytesIn == 0 && bytesOut == 0;
+        }
+    }
+
     TopicTraffic() {}
+
+    /** Since the last call. */
+    Growth takeGrowth() {
+        Growth growth = new Growth(
+                messagesIn.sum() - taken.recordsIn, bytesIn.sum() - taken.bytesIn, bytesOut.sum() - taken.bytesOut);
+        if (!growth.isNone()) {
+            taken = taken.plus(growth);
+        }
+        return growth;
+    }
 
     /** The counters so far, with these sizes. */
     public NodeFacts.TopicUsage usage(String topic, long bytes, long leaderBytes, long leaderRecords) {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /**
@@ -77,6 +78,9 @@ public final class TrafficMetrics implements SeriesSource {
      */
     private final TopicTraffic gone = new TopicTraffic();
 
+    /** Guarded by {@link #gone}. */
+    private TopicTraffic.Growth growthOfGone = TopicTraffic.Growth.NONE;
+
     private final LongAdder replicationIn = new LongAdder();
     private final LongAdder replicationOut = new LongAdder();
     private final LongAdder reassignmentIn = new LongAdder();
@@ -90,11 +94,32 @@ public final class TrafficMetrics implements SeriesSource {
         return topics.computeIfAbsent(name, absent -> new TopicTraffic());
     }
 
+    /**
+     * The traffic of all topics since the last call, so there can be only one caller.
+     *
+     * @param ofTopic gets that of each topic that had any
+     */
+    public TopicTraffic.Growth takeGrowth(BiConsumer<String, TopicTraffic.Growth> ofTopic) {
+        synchronized (gone) {
+            TopicTraffic.Growth total = growthOfGone;
+            growthOfGone = TopicTraffic.Growth.NONE;
+            for (Map.Entry<String, TopicTraffic> each : topics.entrySet()) {
+                TopicTraffic.Growth growth = each.getValue().takeGrowth();
+                if (!growth.isNone()) {
+                    total = total.plus(growth);
+                    ofTopic.accept(each.getKey(), growth);
+                }
+            }
+            return total;
+        }
+    }
+
     /** Removes a deleted topic. */
     public void forget(String topic) {
         synchronized (gone) {
             TopicTraffic last = topics.remove(topic);
             if (last != null) {
+                growthOfGone = growthOfGone.plus(last.takeGrowth());
                 FAMILIES.forEach(family ->
                         family.of.apply(gone).add(family.of.apply(last).sum()));
             }

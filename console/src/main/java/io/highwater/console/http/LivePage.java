@@ -19,7 +19,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The files of the live view's page, from the class path. The answer thread reads each once; event loops answer. */
 public final class LivePage implements HttpRoutes {
-    private static final String ROOT = "live";
+    private static final String ROOT = "live/";
+
+    /** In the library's WebJar, whose version is that of the POM. */
+    private static final String UPLOT = "META-INF/resources/webjars/uplot/1.6.30/dist/";
 
     /** Longer names are refused before they are matched: a repeated group takes stack for each repetition. */
     private static final int LONGEST_NAME = 200;
@@ -88,7 +91,8 @@ public final class LivePage implements HttpRoutes {
     }
 
     private static @Nullable Buffer read(String name) throws IOException {
-        try (InputStream stream = LivePage.class.getResourceAsStream("/" + ROOT + "/" + name)) {
+        String folder = name.startsWith("uPlot.") ? UPLOT : ROOT;
+        try (InputStream stream = LivePage.class.getResourceAsStream("/" + folder + name)) {
             return stream == null ? null : Buffer.buffer(stream.readAllBytes());
         }
     }

@@ -3,6 +3,7 @@ package io.highwater.console.view;
 import io.highwater.broker.cluster.balance.state.StoredMoves;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.TopicSettings;
+import io.highwater.broker.observe.history.PartitionCounts;
 import io.highwater.console.view.ClusterReport.BrokerState;
 import io.highwater.console.view.ClusterReport.TopicState;
 import io.highwater.controlplane.BrokerView;
@@ -10,7 +11,6 @@ import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.Hosts;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.controlplane.TopicView;
-import io.highwater.replication.Sparing;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -86,19 +86,8 @@ final class ClusterSummary {
 
     private TopicState topic(TopicView topic) {
         int minInSync = settings.minInsyncReplicas(image, topic.name());
-        int underReplicated = 0;
-        int offline = 0;
-        int atMinIsr = 0;
-        int underMinIsr = 0;
+        PartitionCounts troubled = PartitionCounts.of(topic, minInSync);
         for (PartitionView partition : topic.partitions()) {
-            underReplicated += isUnderReplicated(partition) ? 1 : 0;
-            offline += partition.leader() == PartitionView.NO_LEADER ? 1 : 0;
-            if (partition.leader() != PartitionView.NO_LEADER) {
-                int spare = partition.inSyncReplicas().size()
-                        - Sparing.required(minInSync, partition.replicas().size());
-                atMinIsr += spare == 0 ? 1 : 0;
-                underMinIsr += spare < 0 ? 1 : 0;
-            }
             for (int broker : partition.replicas()) {
                 int[] counted = counts.computeIfAbsent(broker, id -> new int[2]);
                 counted[0] += partition.leader() == broker ? 1 : 0;
@@ -111,15 +100,10 @@ final class ClusterSummary {
                 topic.partitions().size(),
                 topic.partitions().isEmpty() ? 0 : copies(topic.partitions().get(0)),
                 minInSync,
-                underReplicated,
-                atMinIsr,
-                underMinIsr,
-                offline);
-    }
-
-    /** Whether replicas are missing; one that is only being added is not missing. */
-    private static boolean isUnderReplicated(PartitionView partition) {
-        return partition.inSyncReplicas().size() < copies(partition);
+                troubled.underReplicated(),
+                troubled.atMinIsr(),
+                troubled.underMinIsr(),
+                troubled.offline());
     }
 
     private static int copies(PartitionView partition) {

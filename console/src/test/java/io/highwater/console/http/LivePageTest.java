@@ -55,6 +55,12 @@ class LivePageTest {
         assertThat(get("/live/" + "a/".repeat(30_000) + "a.js").statusCode()).isEqualTo(404);
     }
 
+    @Test
+    void theChartLibraryComesFromItsJar() throws Exception {
+        assertThat(get("/live/uPlot.esm.js").body()).contains("uPlot as default");
+        assertThat(get("/live/uPlot.min.css").statusCode()).isEqualTo(200);
+    }
+
     private HttpResponse<String> get(String path) throws Exception {
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
                 .timeout(Duration.ofSeconds(10))

@@ -7,6 +7,10 @@ import io.highwater.itests.rig.LaunchedCluster;
 import io.highwater.itests.rig.Scrape;
 import io.vertx.core.json.JsonObject;
 import java.io.UncheckedIOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -131,9 +135,11 @@ class PrometheusIT {
             try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.address(1)))) {
                 createFragileTopics(admin);
                 withOneDead();
+                assertHistoryAgrees();
                 awaitProgressOfAllGroups(admin);
                 withTwoDead();
                 healed(admin);
+                assertHistoryAgrees();
                 awaitProgressOfAllGroups(admin);
             }
             demo.destroy();
@@ -298,6 +304,27 @@ class PrometheusIT {
         admin.deleteTopics(List.of("strict", "single")).all().get();
         // Kafka counts the return of the only replica of single as an unclean election, which must not raise an alarm.
         eventually(this::assertHealthy);
+    }
+
+    /** The newest point of the live view's charts. */
+    private void assertHistoryAgrees() {
+        HttpClient client = HttpClient.newHttpClient();
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + cluster.httpAddress(1) + "/api/history"))
+                .build();
+        eventually(() -> {
+            List<JsonObject> points = Dashboards.objects(
+                    new JsonObject(client.send(request, HttpResponse.BodyHandlers.ofString())
+                            .body()),
+                    "points");
+            JsonObject values = points.get(points.size() - 1).getJsonObject("values");
+            int offline = values.getInteger("offline", -1);
+            assertThat(tile("cluster: Offline partitions")).endsWith(" " + offline);
+            // Kafka's metric comes from leaders, so it leaves out offline partitions.
+            assertIsrTiles(
+                    values.getInteger("underReplicated") - offline,
+                    values.getInteger("atMinIsr"),
+                    values.getInteger("underMinIsr"));
+        });
     }
 
     private void assertHealthy() {

@@ -58,6 +58,15 @@ public final class AnswerThread implements Executor, AutoCloseable {
         return executor.scheduleWithFixedDelay(guarded(task), periodMs, periodMs, TimeUnit.MILLISECONDS);
     }
 
+    /** Runs it once after that time; not if this is closed. */
+    public void after(long delayMs, Runnable task) {
+        try {
+            var unused = executor.schedule(guarded(task), delayMs, TimeUnit.MILLISECONDS);
+        } catch (RejectedExecutionException e) {
+            LOG.debug("a task comes too late: the broker stops");
+        }
+    }
+
     private static Runnable guarded(Runnable task) {
         return () -> {
             try {

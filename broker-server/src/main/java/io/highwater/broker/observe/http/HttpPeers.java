@@ -3,6 +3,8 @@ package io.highwater.broker.observe.http;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.inspection.InspectionRequest;
 import io.highwater.broker.inspection.InspectionResponse;
+import io.highwater.broker.observe.history.BrokerHistory;
+import io.highwater.broker.observe.history.HistoryQuery;
 import io.highwater.broker.observe.status.Peers;
 import io.highwater.broker.peer.HostResolver;
 import io.highwater.controlplane.BrokerView;
@@ -55,6 +57,9 @@ public final class HttpPeers implements Peers {
      * times as long as a later one.
      */
     private static final int PATIENT_TIMEOUT_MS = 8_000;
+
+    /** An hour of samples is a long answer, but a hung broker must not hold the charts up. */
+    private static final int HISTORY_TIMEOUT_MS = 2_000;
 
     /** So long after a failure a broker is not waited for. */
     private static final long SKIPPED_FOR_MS = 2_000;
@@ -171,6 +176,17 @@ public final class HttpPeers implements Peers {
     @Override
     public @Nullable Silence whySilent(BrokerView broker) {
         return peer(broker).whySilent;
+    }
+
+    /** Null if no answer comes in time, or if the broker keeps no history. Never fails. */
+    public CompletionStage<@Nullable BrokerHistory> history(BrokerView broker, HistoryQuery query) {
+        return post(
+                        broker,
+                        LocalRoute.PATH,
+                        new LocalFormat.HistoryRequest(LocalFormat.VERSION, query),
+                        LocalFormat.HistoryResponse.class,
+                        HISTORY_TIMEOUT_MS)
+                .thenApply(response -> response == null ? null : response.history());
     }
 
     CompletionStage<@Nullable InspectionResponse> inspect(BrokerView broker, InspectionRequest request, int timeoutMs) {

@@ -16,6 +16,8 @@ import io.highwater.broker.inspection.NodeFacts;
 import io.highwater.broker.inspection.NodeQuery;
 import io.highwater.broker.inspection.TopicAcks;
 import io.highwater.broker.inspection.journal.IsrChange;
+import io.highwater.broker.observe.history.BrokerHistory;
+import io.highwater.broker.observe.history.HistoryQuery;
 import io.vertx.core.json.JsonObject;
 import java.util.HashMap;
 import java.util.List;
@@ -64,6 +66,15 @@ final class LocalFormat {
             List<String> notLoaded,
             List<String> stalledDisks,
             @Nullable NodeFacts node) {}
+
+    /** Releases up to 0.7 take it for a request that asks nothing. */
+    record HistoryRequest(int version, HistoryQuery history) {}
+
+    record HistoryResponse(
+            int version,
+            int brokerId,
+            String clusterId,
+            @Nullable BrokerHistory history) {}
 
     static Request request(InspectionRequest request) {
         List<Replica> replicas = request.replicas().stream()

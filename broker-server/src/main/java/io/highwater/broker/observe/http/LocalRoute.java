@@ -5,10 +5,12 @@ import io.highwater.broker.inspection.GroupFacts;
 import io.highwater.broker.inspection.InspectionRequest;
 import io.highwater.broker.inspection.InspectionResponse;
 import io.highwater.broker.inspection.Note;
+import io.highwater.broker.observe.history.HistoryQuery;
 import io.highwater.broker.observe.status.BrokerStatus;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -83,6 +85,15 @@ public final class LocalRoute implements HttpRoutes {
     private CompletionStage<? extends Record> answer(JsonObject json, HttpServerRequest request) {
         boolean mayReadNotes = ClientAccount.of(request).mayReadNotes();
         try {
+            if (json.getValue("history") != null) {
+                HistoryQuery query =
+                        Json.read(json, LocalFormat.HistoryRequest.class).history();
+                return CompletableFuture.completedFuture(new LocalFormat.HistoryResponse(
+                        LocalFormat.VERSION,
+                        status.nodeId(),
+                        status.clusterId(),
+                        status.history().answer(query)));
+            }
             return LocalFormat.versionOf(json) == LocalFormatV1.VERSION
                     ? answer(Json.read(json, LocalFormatV1.Request.class))
                     : status.answer(Json.read(json, InspectionRequest.class))

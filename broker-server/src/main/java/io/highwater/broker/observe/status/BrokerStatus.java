@@ -23,10 +23,12 @@ import io.highwater.broker.inspection.journal.IsrHistory;
 import io.highwater.broker.inspection.journal.Journal;
 import io.highwater.broker.inspection.journal.JournalEntry;
 import io.highwater.broker.metrics.TrafficMetrics;
+import io.highwater.broker.observe.history.History;
 import io.highwater.broker.partition.AcksSeen;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.replicas.PartitionLookup;
 import io.highwater.broker.replicas.Partitions;
+import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.coordination.group.GroupCoordination;
 import io.highwater.coordination.txn.TransactionCoordination;
@@ -55,6 +57,7 @@ public final class BrokerStatus {
     private final String clusterId;
     private final Journal journal;
     private final IsrHistory isrHistory;
+    private final History history = new History(Clock.SYSTEM);
 
     /** Null until the node serves as a broker, and on one that is only a controller. */
     private volatile @Nullable Hosted hosted;
@@ -124,6 +127,11 @@ public final class BrokerStatus {
     /** A sentence for each codec and each metrics reporter that this node has to do without. */
     public List<String> notLoaded() {
         return notLoaded.get();
+    }
+
+    /** Its last hour; empty on a node that is only a controller. */
+    public History history() {
+        return history;
     }
 
     /** The id of this node. */

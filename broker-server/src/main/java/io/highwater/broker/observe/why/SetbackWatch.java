@@ -80,6 +80,8 @@ public final class SetbackWatch {
             });
         }
         marks.onChecked(seen);
+        LagTotals lags = LagTotals.of(evidence);
+        inquiry.self().history().addLags(lags.byGroup(), lags.isCut());
     }
 
     private List<GroupEvent> news(Evidence evidence) {

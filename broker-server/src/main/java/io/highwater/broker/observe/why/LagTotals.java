@@ -1,0 +1,57 @@
+package io.highwater.broker.observe.why;
+
+import io.highwater.broker.inspection.CoordinatedGroup;
+import io.highwater.broker.inspection.GroupFacts;
+import io.highwater.broker.inspection.InspectionRequest;
+import io.highwater.broker.inspection.PartitionName;
+import io.highwater.broker.observe.status.CoordinatedGroups;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The lag of each group as the metrics count it, for the history. A group is left out unless the lag is known in all
+ * its partitions. Pure.
+ *
+ * @param isCut whether a limit may be the reason for that
+ */
+record LagTotals(Map<String, Long> byGroup, boolean isCut) {
+    static LagTotals of(Evidence evidence) {
+        Map<PartitionName, Long> highWatermarks = new HashMap<>();
+        evidence.leaders().forEach((name, leader) -> highWatermarks.put(name, leader.highWatermark()));
+        GroupFacts own = evidence.facts().get(evidence.nodes().self());
+        return own == null
+                ? new LagTotals(Map.of(), false)
+                : of(own.groups().stream().map(GroupFacts.GroupDetails::group).toList(), highWatermarks, own.more());
+    }
+
+    /** @param groups in the coordinator's order, in which it cuts their offsets off */
+    static LagTotals of(List<CoordinatedGroup> groups, Map<PartitionName, Long> highWatermarks, boolean hasMore) {
+        Map<String, Long> lags = new HashMap<>();
+        int offsets = 0;
+        for (CoordinatedGroup group : groups) {
+            offsets += group.committed().size();
+            if (offsets >= CoordinatedGroups.MOST_OFFSETS) {
+                return new LagTotals(lags, true);
+            }
+            long lag = lagOf(group, highWatermarks);
+            if (lag >= 0) {
+                lags.put(group.id(), lag);
+            }
+        }
+        return new LagTotals(lags, hasMore || highWatermarks.size() >= InspectionRequest.MOST_REPLICAS);
+    }
+
+    /** -1 if it is not known. */
+    private static long lagOf(CoordinatedGroup group, Map<PartitionName, Long> highWatermarks) {
+        long sum = 0;
+        for (CoordinatedGroup.Committed each : group.committed()) {
+            Long highWatermark = highWatermarks.get(new PartitionName(each.topic(), each.partition()));
+            if (highWatermark == null) {
+                return -1;
+            }
+            sum += each.lag(highWatermark);
+        }
+        return group.committed().isEmpty() ? -1 : sum;
+    }
+}

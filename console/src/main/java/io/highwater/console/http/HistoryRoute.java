@@ -1,0 +1,50 @@
+package io.highwater.console.http;
+
+import io.highwater.broker.observe.history.HistoryQuery;
+import io.highwater.broker.observe.http.BadRequestException;
+import io.highwater.broker.observe.http.HttpRoutes;
+import io.highwater.broker.observe.http.JsonAnswers;
+import io.highwater.broker.observe.http.Route;
+import io.highwater.broker.observe.plugin.ConsoleContext;
+import io.highwater.console.view.ClusterHistory;
+import io.highwater.controlplane.ClusterImage;
+import io.highwater.controlplane.TopicView;
+import io.vertx.core.http.HttpServerRequest;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** {@code /api/history}, alone or with {@code ?topic=NAME} or {@code ?group=NAME}. Event loops. */
+public final class HistoryRoute implements HttpRoutes {
+    private static final int BAD_REQUEST = 400;
+    private static final int NOT_FOUND = 404;
+
+    private final Supplier<ClusterImage> image;
+    private final ClusterHistory history;
+    private final JsonAnswers answers;
+
+    /** Answers are made on the node's answer thread. */
+    public HistoryRoute(ConsoleContext node) {
+        image = node.image();
+        history = new ClusterHistory(node.status(), node.peers()::history, image, node.thread());
+        answers = new JsonAnswers(node.thread());
+    }
+
+    @Override
+    public List<Route> routes() {
+        return List.of(Route.get("/api/history", this::ask, "group", "topic"));
+    }
+
+    private void ask(HttpServerRequest request) throws BadRequestException {
+        String group = request.getParam("group");
+        String name = request.getParam("topic");
+        if (group != null && name != null) {
+            throw new BadRequestException(BAD_REQUEST, "ask for a group or for a topic, not for both");
+        }
+        TopicView topic = name == null ? null : image.get().topic(name);
+        if (name != null && topic == null) {
+            throw new BadRequestException(NOT_FOUND, "there is no topic " + name);
+        }
+        HistoryQuery query = new HistoryQuery(topic == null ? null : topic.id().toString(), group);
+        answers.answer(request, () -> history.of(query));
+    }
+}

@@ -1,0 +1,204 @@
+package io.highwater.console.view;
+
+import io.highwater.broker.inspection.InspectionRequest;
+import io.highwater.broker.metrics.WriteTimes;
+import io.highwater.broker.observe.history.BrokerHistory.Lag;
+import io.highwater.broker.observe.history.BrokerHistory.Mark;
+import io.highwater.broker.observe.history.BrokerHistory.Metadata;
+import io.highwater.broker.observe.history.BrokerHistory.Rates;
+import io.highwater.broker.observe.history.BrokerHistory.Sample;
+import io.highwater.broker.observe.history.History;
+import io.highwater.broker.observe.history.HistoryQuery;
+import io.highwater.broker.observe.history.PartitionCounts;
+import io.highwater.broker.observe.status.CoordinatedGroups;
+import io.highwater.console.view.HistoryReport.Event;
+import io.highwater.console.view.HistoryReport.Point;
+import io.highwater.coordination.history.Phrases;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Makes one {@link HistoryReport} of the brokers' histories. Pure. */
+final class HistoryMerge {
+    private final HistoryQuery query;
+    private final Map<Integer, ReceivedHistory> brokers;
+    private final List<Point> points = new ArrayList<>();
+    private final List<Event> events = new ArrayList<>();
+    private List<Integer> ranBefore = List.of();
+    private int controller = -1;
+
+    private HistoryMerge(HistoryQuery query, Map<Integer, ReceivedHistory> brokers) {
+        this.query = query;
+        this.brokers = brokers;
+    }
+
+    /** @param registered all brokers, also those without an answer */
+    static HistoryReport merge(
+            HistoryQuery query, Map<Integer, ReceivedHistory> brokers, Set<Integer> registered, long askedWallMs) {
+        HistoryMerge merge = new HistoryMerge(query, brokers);
+        long endMs = Math.floorDiv(askedWallMs - ReceivedHistory.GRACE_MS, History.STEP_MS) * History.STEP_MS;
+        for (long atMs = endMs - History.KEPT_MS + 2 * History.STEP_MS; atMs <= endMs; atMs += History.STEP_MS) {
+            merge.addPoint(atMs);
+        }
+        merge.addMarks();
+        merge.events.sort(Comparator.comparingLong(Event::wallMs));
+        return new HistoryReport(History.STEP_MS, query.topicId(), merge.points, merge.events, merge.gaps(registered));
+    }
+
+    private void addPoint(long wallMs) {
+        Map<Integer, Sample> samples = new TreeMap<>();
+        brokers.forEach((id, history) -> {
+            Sample sample = history.sampleAt(wallMs);
+            if (sample != null) {
+                samples.put(id, sample);
+            }
+        });
+        Map<String, Number> values = new TreeMap<>();
+        Set<Integer> missing = new TreeSet<>();
+        if (!samples.isEmpty()) {
+            Metadata newest = samples.values().stream()
+                    .map(Sample::metadata)
+                    .max(Comparator.comparing((Metadata each) -> each.partitions() != null)
+                            .thenComparingLong(Metadata::offset))
+                    .orElseThrow();
+            onController(wallMs, newest.controller());
+            if (query.group() != null) {
+                putLag(wallMs, values);
+            } else {
+                missing.addAll(ranBefore); // one that has died during this step had traffic in it
+                missing.addAll(newest.running());
+                missing.removeAll(putRates(samples, values));
+                if (!missing.isEmpty()) {
+                    values.values().removeIf(sum -> sum.floatValue() == 0); // "at least 0" says nothing
+                }
+            }
+            if (query.equals(HistoryQuery.CLUSTER)) {
+                putPartitions(newest.partitions(), values);
+                samples.values().forEach(sample -> putLatency(sample.writes(), values));
+            }
+            ranBefore = newest.running();
+        }
+        if (!samples.isEmpty() || !points.isEmpty()) {
+            points.add(new Point(wallMs, values, List.copyOf(missing)));
+        }
+    }
+
+    private void onController(long wallMs, int active) {
+        if (active >= 0) {
+            if (controller >= 0 && active != controller) {
+                events.add(new Event(wallMs, Mark.CONTROLLER, active));
+            }
+            controller = active;
+        }
+    }
+
+    /** While a group moves, two coordinators have a lag for it. */
+    private void putLag(long wallMs, Map<String, Number> values) {
+        brokers.values().stream()
+                .flatMap(each -> Stream.ofNullable(each.lagAt(wallMs)))
+                .max(Comparator.comparingLong(Lag::atMs))
+                .ifPresent(lag -> values.put("lag", lag.records()));
+    }
+
+    /** Returns the brokers that are in the sums. */
+    private static Set<Integer> putRates(Map<Integer, Sample> samples, Map<String, Number> values) {
+        Set<Integer> counted = new TreeSet<>();
+        samples.forEach((id, sample) -> {
+            Rates rates = sample.rates();
+            if (rates != null) {
+                counted.add(id);
+                values.merge("recordsIn", rates.recordsIn(), HistoryMerge::sum);
+                values.merge("bytesIn", rates.bytesIn(), HistoryMerge::sum);
+                values.merge("bytesOut", rates.bytesOut(), HistoryMerge::sum);
+            }
+        });
+        return counted;
+    }
+
+    private static void putPartitions(@Nullable PartitionCounts counts, Map<String, Number> values) {
+        if (counts != null) {
+            values.put("underReplicated", counts.underReplicated());
+            values.put("atMinIsr", counts.atMinIsr());
+            values.put("underMinIsr", counts.underMinIsr());
+            values.put("offline", counts.offline());
+        }
+    }
+
+    /** Quantiles cannot be added up, so these are of the slowest broker. */
+    private static void putLatency(WriteTimes.@Nullable Quantiles writes, Map<String, Number> values) {
+        if (writes != null) {
+            values.merge("writeMedianMs", writes.medianMs(), HistoryMerge::max);
+            values.merge("writeP99Ms", writes.p99Ms(), HistoryMerge::max);
+        }
+    }
+
+    private static Number sum(Number one, Number other) {
+        return one.floatValue() + other.floatValue();
+    }
+
+    private static Number max(Number one, Number other) {
+        return Math.max(one.floatValue(), other.floatValue());
+    }
+
+    /** Of the brokers that have seen an event, the first one knows its time best. */
+    private void addMarks() {
+        List<Mark> all = new ArrayList<>();
+        for (ReceivedHistory each : brokers.values()) {
+            each.history()
+                    .marks()
+                    .forEach(mark -> all.add(new Mark(
+                            each.toWallMs(mark.atMs()),
+                            mark.kind(),
+                            mark.number(),
+                            mark.afterOffset(),
+                            mark.lastOffset())));
+        }
+        all.sort(Comparator.comparingLong(Mark::atMs));
+        List<Mark> distinct = new ArrayList<>();
+        for (Mark mark : all) {
+            if (distinct.stream().noneMatch(known -> isSame(known, mark))) {
+                distinct.add(mark);
+                events.add(new Event(mark.atMs(), mark.kind(), mark.number()));
+            }
+        }
+    }
+
+    private static boolean isSame(Mark one, Mark other) {
+        return one.afterOffset() < other.lastOffset()
+                && other.afterOffset() < one.lastOffset()
+                && one.kind().equals(other.kind())
+                && (one.number() == other.number() || one.kind().equals(Mark.ELECTIONS));
+    }
+
+    private List<String> gaps(Set<Integer> registered) {
+        List<String> gaps = new ArrayList<>();
+        List<String> silent = registered.stream()
+                .filter(id -> !brokers.containsKey(id))
+                .sorted()
+                .map(id -> "broker " + id)
+                .toList();
+        if (!silent.isEmpty()) {
+            gaps.add("No history came from " + Phrases.list(silent) + ".");
+        }
+        if (brokers.values().stream().anyMatch(each -> each.history().leftOut())) {
+            if (query.group() == null) {
+                gaps.add("A broker keeps only its " + History.MAX_TOPICS
+                        + " busiest topics, and this one was not always among them.");
+            } else if (points.stream().anyMatch(point -> point.values().isEmpty())) {
+                gaps.add("This group may be left out: a coordinator measures only its first " + History.MAX_GROUPS
+                        + " groups by name, with " + CoordinatedGroups.MOST_OFFSETS + " offsets, in "
+                        + InspectionRequest.MOST_REPLICAS + " partitions of each leader.");
+            }
+        }
+        if (brokers.values().stream().anyMatch(each -> each.history().moreMarks())) {
+            gaps.add("Only the last " + History.MAX_MARKS + " events are marked.");
+        }
+        return gaps;
+    }
+}
