@@ -143,7 +143,7 @@ export class Chart {
       })],
       hooks: {
         setCursor: [() => this.#showLegend()],
-        drawAxes: [(plot) => drawMarks(plot, this.#history?.marks ?? [], color)],
+        draw: [(plot) => drawMarks(plot, this.#history?.marks ?? [], color)],
       },
     };
   }

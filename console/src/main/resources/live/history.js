@@ -12,19 +12,21 @@ import { age, brokers, bytes, rate, shortly } from './words.js';
 const PERIOD_MS = 5000;
 /** If two answers are further apart, a clock may have jumped between them. */
 const CONTINUES_MS = 20_000;
+/** So many steps can pass until a lag is first measured, which needs no note. */
+const FIRST_STEPS = 3;
 
 const WHOLE_TICKS = Array.from({ length: 16 }, (_, power) => [1, 2, 5].map((digit) => digit * 10 ** power)).flat();
 const BYTE_TICKS = Array.from({ length: 50 }, (_, power) => 2 ** power);
 
 /** @type {Record<string, Omit<import('./chart.js').Kind, 'id'>>} */
 const CHARTS = {
-  // These lines often have the same value, so each is thinner than the one below it.
+  // These lines often have the same value, so the first one is wide enough to show below the others.
   partitions: { title: 'Partitions', text: shortly, ticks: WHOLE_TICKS, isCount: true, lines: [
-    { id: 'underReplicated', label: 'Under-replicated', color: 'amber', width: 5 }, { id: 'atMinIsr', label: 'At min ISR', color: 'water', width: 2 },
-    { id: 'underMinIsr', label: 'Under min', color: 'bad' }, { id: 'offline', label: 'Offline', color: 'ink', width: 1 }] },
+    { id: 'underReplicated', label: 'Under-replicated', color: 'amber', width: 3 }, { id: 'atMinIsr', label: 'At min ISR', color: 'water', width: 1 },
+    { id: 'underMinIsr', label: 'Under min ISR', color: 'bad', width: 1 }, { id: 'offline', label: 'Offline', color: 'ink', width: 1 }] },
   latency: { title: 'Write latency, on the slowest broker', text: (ms) => (ms < 10 ? `${Number(ms.toFixed(2))} ms` : age(ms)), lines: [
     { id: 'writeMedianMs', label: 'Median', color: 'water' }, { id: 'writeP99Ms', label: '99th percentile', color: 'amber' }] },
-  records: { title: 'Records per second', text: (value) => (value < 10 ? rate(value) : shortly(Math.round(value))), lines: [
+  records: { title: 'Records per second', text: (value) => (value < 10 ? rate(value) : shortly(Math.round(value))), ticks: [0.5, ...WHOLE_TICKS], lines: [
     { id: 'recordsIn', label: 'In', color: 'water' }] },
   bytes: { title: 'Bytes per second', text: bytes, ticks: BYTE_TICKS, lines: [
     { id: 'bytesIn', label: 'In', color: 'water' }, { id: 'bytesOut', label: 'Out', color: 'amber' }] },
@@ -100,6 +102,10 @@ function withRemembered(history, last) {
 /** @param {History} history */
 function noteOf({ points, gaps }) {
   const missing = [...new Set(points.flatMap((point) => point.missing))].sort((one, other) => one - other);
-  return [...(points.some((point) => Object.keys(point.values).length > 0) ? [] : ['Nothing is measured yet.']),
+  const empty = points.filter((point) => Object.keys(point.values).length === 0).length;
+  if (empty === points.length) {
+    return ['No broker has a value yet.', ...gaps].join(' ');
+  }
+  return [...(empty > FIRST_STEPS ? ['Where a line has a gap, no broker remembers a value.'] : []),
     ...(missing.length > 0 ? [`Dashed lines may be too low: they lack ${brokers(missing)}.`] : []), ...gaps].join(' ');
 }

@@ -13,7 +13,6 @@ import io.highwater.broker.observe.history.PartitionCounts;
 import io.highwater.broker.observe.status.CoordinatedGroups;
 import io.highwater.console.view.HistoryReport.Event;
 import io.highwater.console.view.HistoryReport.Point;
-import io.highwater.coordination.history.Phrases;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -47,6 +46,9 @@ final class HistoryMerge {
             merge.addPoint(atMs);
         }
         merge.addMarks();
+        long startMs =
+                merge.points.isEmpty() ? askedWallMs : merge.points.get(0).wallMs();
+        merge.events.removeIf(each -> each.wallMs() < startMs);
         merge.events.sort(Comparator.comparingLong(Event::wallMs));
         return new HistoryReport(History.STEP_MS, query.topicId(), merge.points, merge.events, merge.gaps(registered));
     }
@@ -184,7 +186,7 @@ final class HistoryMerge {
                 .map(id -> "broker " + id)
                 .toList();
         if (!silent.isEmpty()) {
-            gaps.add("No history came from " + Phrases.list(silent) + ".");
+            gaps.add("No history came from " + String.join(", ", silent) + ".");
         }
         if (brokers.values().stream().anyMatch(each -> each.history().leftOut())) {
             if (query.group() == null) {

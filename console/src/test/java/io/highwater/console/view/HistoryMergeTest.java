@@ -91,7 +91,7 @@ class HistoryMergeTest {
 
     @Test
     void anEventIsMarkedOnceAlsoIfABrokerLearnsOfItLate() {
-        answer(1, List.of(), List.of(), List.of(new Mark(clock(1, 40_000), Mark.ELECTIONS, 9, 3, 30)));
+        answer(1, samples(1, 1, 0), List.of(), List.of(new Mark(clock(1, 40_000), Mark.ELECTIONS, 9, 3, 30)));
         answer(
                 2,
                 List.of(),
