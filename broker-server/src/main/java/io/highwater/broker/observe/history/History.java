@@ -79,7 +79,7 @@ public final class History {
         lags.addLast(new GroupLags(nowMs, byGroup, hasMore));
     }
 
-    /** @throws IllegalArgumentException if the topic id is malformed */
+    /** Throws {@link IllegalArgumentException} if the topic id is malformed. */
     public synchronized BrokerHistory answer(HistoryQuery query) {
         long nowMs = nowMs();
         long fromMs = nowMs - KEPT_MS;

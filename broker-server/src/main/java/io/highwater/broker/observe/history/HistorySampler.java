@@ -80,7 +80,7 @@ public final class HistorySampler implements ImageListener {
         }
     }
 
-    /** @param controller the active one, or -1 */
+    /** Adds a sample. The controller is the active one, or -1. */
     public void sample(Supplier<ClusterImage> newest, int controller) {
         boolean mustCount = hasChanged.getAndSet(false); // first, or a change in between would be missed
         ClusterImage image = newest.get();
