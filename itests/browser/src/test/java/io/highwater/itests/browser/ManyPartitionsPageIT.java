@@ -51,7 +51,7 @@ class ManyPartitionsPageIT {
     void aHundredPartitionsUpdateSmoothly(HighwaterTestCluster cluster, Browser browser) {
         cluster.createTopic(TOPIC, PARTITIONS, 3, Map.of());
         ScheduledExecutorService load = Executors.newSingleThreadScheduledExecutor();
-        try (LiveViewPage live = LiveViewPage.open(browser, cluster.broker(1), 2200, 1500);
+        try (LiveViewPage live = LiveViewPage.open(browser, cluster.broker(1), 2200, 1700);
                 Writer writer = new Writer(cluster)) {
             live.page().locator("#topics tbody th a").click();
             var round = load.scheduleWithFixedDelay(() -> writeRound(writer), 0, ROUND_MS, TimeUnit.MILLISECONDS);
