@@ -40,6 +40,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,8 +53,9 @@ class ProduceConsumeIT {
     private static Admin admin;
 
     private final String topic = "t" + TOPICS.incrementAndGet();
-    private final CompletableFuture<Runnable> ctrlC = new CompletableFuture<>();
+    private CompletableFuture<Runnable> ctrlC = new CompletableFuture<>();
     private String terminals = "";
+    private String servers = cluster.bootstrapServers();
 
     @BeforeAll
     static void start() {
@@ -237,6 +239,47 @@ class ProduceConsumeIT {
     }
 
     @Test
+    void aGroupThatBeginsElsewhereMovesWithoutARecord() {
+        run("produce TOPIC", "a");
+        consume(" --group TOPIC --from end");
+        run("produce TOPIC", "b");
+
+        assertThat(consume(" --group TOPIC")).isEqualTo("b\n");
+    }
+
+    @Test
+    @Tag("long")
+    void itFollowsThroughAnOutageAndAnUncleanElection() throws Exception {
+        try (HighwaterTestCluster three =
+                HighwaterTestCluster.builder().brokers(3).start()) {
+            servers = three.bootstrapServers();
+            three.createTopic(
+                    topic,
+                    List.of(List.of(2, 3)),
+                    Map.of("min.insync.replicas", "1", "unclean.leader.election.enable", "true"));
+            run("produce TOPIC", "kept");
+            three.broker(3).stop();
+            run("produce TOPIC", "lost");
+            ctrlC = new CompletableFuture<>();
+            ByteArrayOutputStream out = new ByteArrayOutputStream();
+            ByteArrayOutputStream err = new ByteArrayOutputStream();
+            var following = CompletableFuture.supplyAsync(
+                    () -> run("consume TOPIC --follow", InputStream.nullInputStream(), out, err));
+            Awaitility.await().until(() -> out.toString(UTF_8).equals("kept\nlost\n"));
+            three.broker(2).kill();
+            Awaitility.await().until(() -> err.toString(UTF_8).contains("do not come"));
+
+            three.broker(3).start();
+            assertThat(run("produce TOPIC", "new\nnewer").exitCode()).isZero();
+
+            Awaitility.await()
+                    .untilAsserted(() -> assertThat(out.toString(UTF_8)).isEqualTo("kept\nlost\nnew\nnewer\n"));
+            ctrlC.get().run();
+            assertThat(following.get().err()).contains("has lost records before offset 2: going on at 1");
+        }
+    }
+
+    @Test
     void aTypedLineIsSentAtOnceAndASignalEndsWithTheCount() throws Exception {
         try (PipedOutputStream keyboard = new PipedOutputStream()) {
             InputStream in = new PipedInputStream(keyboard);
@@ -277,10 +320,13 @@ class ProduceConsumeIT {
     }
 
     private CommandRun run(String line, InputStream in, OutputStream out) {
-        ByteArrayOutputStream err = new ByteArrayOutputStream();
+        return run(line, in, out, new ByteArrayOutputStream());
+    }
+
+    private CommandRun run(String line, InputStream in, OutputStream out, ByteArrayOutputStream err) {
         Shell shell = new Shell(
                 in, new PrintStream(out, true, UTF_8), new PrintStream(err, true, UTF_8), terminals, ctrlC::complete);
-        String whole = line.replace("TOPIC", topic) + " --bootstrap-server " + cluster.bootstrapServers();
+        String whole = line.replace("TOPIC", topic) + " --bootstrap-server " + servers;
         return new CommandRun(
                 Commands.run(whole.split(" ", -1), shell, new DefaultCluster(0, List.of(), shell)),
                 "",

@@ -65,6 +65,11 @@ public final class LineConsumer {
                 refuseActiveGroup(admin);
                 cursor.begin(highWatermarks(admin, partitions));
             }
+            if (range.group() != null && (range.offset() != null || range.time() != null)) {
+                // Otherwise the partitions without a new record would stay behind.
+                consumer.commitSync();
+                shell.note("the group " + range.group() + " now begins there");
+            }
             shell.onSignal().accept(() -> isInterrupted = true);
             printAll(consumer, cursor, progress);
             return isInterrupted && !range.follows() ? Shell.INTERRUPTED : 0;

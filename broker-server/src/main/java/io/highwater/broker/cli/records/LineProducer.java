@@ -49,10 +49,14 @@ public final class LineProducer {
     private final AtomicLong uncommitted = new AtomicLong();
     private volatile boolean isInterrupted;
 
+    /** If so, a refused record may have been written by an earlier attempt. */
+    private final boolean retries;
+
     public LineProducer(ChosenTopic topic, LineFormat format, Shell shell) {
         this.topic = topic;
         this.format = format;
         this.shell = shell;
+        this.retries = !"0".equals(String.valueOf(topic.cluster().settings().get(ProducerConfig.RETRIES_CONFIG)));
     }
 
     /**
@@ -167,7 +171,7 @@ public final class LineProducer {
                                 line,
                                 reasonOf(failure),
                                 failure instanceof RetriableException
-                                        && !(failure instanceof NotEnoughReplicasException));
+                                        && (retries || !(failure instanceof NotEnoughReplicasException)));
                         end.countDown();
                     }
                     room.release();

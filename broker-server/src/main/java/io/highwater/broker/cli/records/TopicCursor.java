@@ -8,9 +8,12 @@ import java.util.Objects;
 import java.util.Set;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.LogTruncationException;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Moves a consumer through a {@link ReadRange}. The end is found by positions, not by records, because the last offsets
@@ -72,7 +75,7 @@ final class TopicCursor {
         return ends.getOrDefault(partition, Long.MAX_VALUE);
     }
 
-    /** The records may reach beyond {@link #endOf}. Fails if nothing moves for the time of one call. */
+    /** The records may reach beyond {@link #endOf}. If nothing moves for the time of one call, it fails, or only says so if it follows. */
     ConsumerRecords<byte[], byte[]> poll() {
         long startNanos = System.nanoTime();
         ConsumerRecords<byte[], byte[]> records = ConsumerRecords.empty();
@@ -80,13 +83,21 @@ final class TopicCursor {
             assignNewPartitions();
             records = consumer.poll(POLL);
         } catch (OffsetOutOfRangeException e) {
-            e.offsetOutOfRangePartitions().forEach(this::seekNearest);
+            Map<TopicPartition, OffsetAndMetadata> cuts =
+                    e instanceof LogTruncationException cut ? cut.divergentOffsets() : Map.of();
+            e.offsetOutOfRangePartitions()
+                    .forEach((partition, missing) -> seekNearest(partition, missing, cuts.get(partition)));
         }
         Duration limit = Duration.ofMillis(topic.cluster().timeoutMs()).plus(PROBE);
         if (!records.nextOffsets().isEmpty() || (range.follows() && waited.compareTo(PROBE) > 0 && leadersAnswer())) {
             waited = Duration.ZERO;
         } else if (waited.compareTo(limit) > 0) {
-            throw new TimeoutException("the next records do not come; " + topic.whereToAsk());
+            String silence = "the next records do not come; " + topic.whereToAsk();
+            if (!range.follows()) {
+                throw new TimeoutException(silence);
+            }
+            shell.note(silence);
+            waited = Duration.ZERO;
         } else {
             waited = waited.plusNanos(System.nanoTime() - startNanos);
         }
@@ -108,13 +119,15 @@ final class TopicCursor {
         }
     }
 
-    private void seekNearest(TopicPartition partition, long missing) {
+    /** @param cut from where a new leader has other records than those that were read; null if that is not the cause */
+    private void seekNearest(TopicPartition partition, long missing, @Nullable OffsetAndMetadata cut) {
         long start = Objects.requireNonNull(
                 consumer.beginningOffsets(List.of(partition)).get(partition));
         long end =
                 Objects.requireNonNull(consumer.endOffsets(List.of(partition)).get(partition));
-        long nearest = Math.max(start, Math.min(missing, end));
-        shell.note(partition + " has no offset " + missing + ": going on at " + nearest);
+        long nearest = Math.max(start, Math.min(cut == null ? missing : cut.offset(), end));
+        shell.note(partition + (cut == null ? " has no offset " : " has lost records before offset ") + missing
+                + ": going on at " + nearest);
         consumer.seek(partition, nearest);
         ends.computeIfPresent(partition, (same, former) -> Math.min(former, end));
     }
