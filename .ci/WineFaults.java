@@ -1,5 +1,6 @@
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.SocketException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
@@ -22,6 +23,7 @@ final class WineFaults {
     public static void main(String[] arguments) throws Exception {
         deleteOpenFile();
         acceptAfterReset();
+        readAfterReset();
         ExecutorService threads = Executors.newCachedThreadPool();
         for (Future<Boolean> each :
                 threads.invokeAll(Collections.<Callable<Boolean>>nCopies(4, WineFaults::closeSelectors))) {
@@ -47,6 +49,20 @@ final class WineFaults {
             server.accept().close();
         } catch (IOException e) {
             System.out.println("after a client's reset: " + e);
+        }
+    }
+
+    private static void readAfterReset() throws IOException {
+        try (ServerSocketChannel server = listen()) {
+            SocketChannel client = SocketChannel.open(server.getLocalAddress());
+            try (SocketChannel accepted = server.accept()) {
+                client.socket().setSoLinger(true, 0);
+                client.close();
+                System.out.println("a read after a reset does not fail, but returns "
+                        + accepted.socket().getInputStream().read());
+            } catch (SocketException expected) {
+                System.out.println("a read after a reset fails, as it should");
+            }
         }
     }
 

@@ -3,8 +3,8 @@ package io.highwater.controlplane;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.controlplane.access.Caller;
+import io.highwater.storage.system.FileRules;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -114,7 +114,9 @@ class OlderKafkaTest {
                 setting(ORDERS, "cleanup.policy", "compact"),
                 setting);
         // Kafka 3.9 has its first records in a file of their own. The controller copies them into the log unchecked.
-        Files.delete(directory.resolve("__cluster_metadata-0/00000000000000000000-0000000000.checkpoint"));
+        assertThat(FileRules.deleteIfExists(
+                        directory.resolve("__cluster_metadata-0/00000000000000000000-0000000000.checkpoint")))
+                .isTrue();
         try (BatchFileWriter file = BatchFileWriter.open(directory.resolve("bootstrap.checkpoint"))) {
             records.forEach(record -> file.append(new ApiMessageAndVersion(record, (short) 0)));
         }
