@@ -99,7 +99,7 @@ final class FirstVoters {
         }
         return Optional.of("Controller " + settings.nodeId() + " begins a new quorum without any topic, because "
                 + settings.metadataLogDirectory() + " was empty and its settings name no other controller."
-                + (config.staticVoters().isEmpty()
+                + (othersCanJoin()
                         ? " If it should join a cluster that exists, stop it, remove what this format has written, name"
                                 + " the other controllers in controller.quorum.bootstrap.servers, and "
                                 + use(wording.join) + " when it is formatted again."

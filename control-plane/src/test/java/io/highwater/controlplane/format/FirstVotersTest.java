@@ -268,7 +268,7 @@ class FirstVotersTest {
         assertThat(logged.list).as("%s", one).singleElement().satisfies(line -> {
             assertThat(line.getFormattedMessage()).startsWith("Controller 1 begins a new quorum");
             assertThat(line.getFormattedMessage().contains("controller.quorum.bootstrap.servers"))
-                    .isEqualTo(!one.isStatic());
+                    .isEqualTo(line.getLevel().equals(Level.WARN));
             assertThat(line.getLevel())
                     .isEqualTo(one.isStatic() || one.host.equals("localhost") ? Level.INFO : Level.WARN);
         });
