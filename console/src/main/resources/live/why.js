@@ -10,7 +10,7 @@ const PERIOD_MS = 2000;
 const FACTS_PERIOD_MS = 5000;
 
 /** The tables and charts of a page show these. The dialog still has their sentences. */
-const REPEATED = ['MEMBER', 'LAST_COMMITS', 'LAG', 'CONTENTS', 'READER', 'CATCHING_UP', 'PROGRESS_UNKNOWN'];
+const REPEATED = ['MEMBER', 'LAST_COMMITS', 'CONTENTS', 'READER', 'CATCHING_UP', 'PROGRESS_UNKNOWN'];
 
 /**
  * @typedef {Pick<Finding, 'cause' | 'trouble' | 'text'> & {cluster?: boolean}} Line a finding, or a sentence of the page

@@ -316,6 +316,7 @@ class PrometheusIT {
                     new JsonObject(client.send(request, HttpResponse.BodyHandlers.ofString())
                             .body()),
                     "points");
+            assertThat(points).isNotEmpty();
             JsonObject values = points.get(points.size() - 1).getJsonObject("values");
             int offline = values.getInteger("offline", -1);
             assertThat(tile("cluster: Offline partitions")).endsWith(" " + offline);

@@ -110,10 +110,8 @@ final class PastedFinder implements Finder {
     private static List<Finder> readings(String text, Matching matching) {
         List<Finder> all = new ArrayList<>(List.of(new PartFinder(text, matching)));
         String bare = bare(text);
-        if (!bare.isEmpty() && !bare.equals(text)) { // within a part, quotes are meant: "42" is not 1420
-            all.add(new Where(
-                    new PartFinder(bare, matching),
-                    (part, found) -> found.before().isEmpty() && found.after().isEmpty()));
+        if (!bare.isEmpty() && !bare.equals(text)) { // "42" is not 1420
+            all.add(new Where(new PartFinder(bare, matching), (part, found) -> isWhole(found)));
         }
         Matcher noted = AFTER_NOTE.matcher(text);
         if (noted.matches()) {
@@ -143,6 +141,12 @@ final class PastedFinder implements Finder {
             case "(empty)" -> Stream.concat(Stream.of(new OfSize(0, 0)), readings);
             default -> readings;
         };
+    }
+
+    /** Whether it is all of a part, or of a string in it. */
+    private static boolean isWhole(Excerpt found) {
+        return (found.before().isEmpty() && found.after().isEmpty())
+                || (found.before().endsWith("\"") && found.after().startsWith("\""));
     }
 
     private static String trimmed(String text) {

@@ -67,7 +67,7 @@ record CleanupSentences(
                     limit + " It counts from the largest timestamp of a segment, and in the first segment of " + name()
                             + " that lies " + duration(-idleMs) + " in the future. Check the producers' clocks.");
         }
-        if (idleMs > limitMs) {
+        if (idleMs > limitMs || (isHeld && state.isUnderMinIsr() && ageMs > limitMs)) {
             return new Sentence(isHeld ? HELD : ageMs, limit + oldest + " are " + atNextCheck());
         }
         String when = " can be deleted in " + duration(limitMs - Math.max(0, idleMs))

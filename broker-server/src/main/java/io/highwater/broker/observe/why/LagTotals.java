@@ -39,7 +39,9 @@ record LagTotals(Map<String, Long> byGroup, boolean isCut) {
                 lags.put(group.id(), lag);
             }
         }
-        return new LagTotals(lags, hasMore || highWatermarks.size() >= InspectionRequest.MOST_REPLICAS);
+        return new LagTotals(
+                lags,
+                hasMore || (lags.size() < groups.size() && highWatermarks.size() >= InspectionRequest.MOST_REPLICAS));
     }
 
     /** -1 if it is not known. */

@@ -109,12 +109,14 @@ final class LaggingReplicas {
         NodeFacts facts = evidence.nodes().facts().get(id);
         NodeHealth health = facts == null ? null : facts.health();
         if (!waits.isRunning(id)) {
-            return facts == null ? "It does not gain, because it is down." : "It cannot rejoin while it is fenced.";
+            return evidence.nodes().silent().contains(id)
+                    ? "It does not gain: it is fenced, and does not answer."
+                    : "It cannot rejoin while it is fenced.";
         } else if (waits.lacksDirectory(id, partition)) {
             return "It does not gain, because their log directory is offline.";
         } else if (health != null && health.cannotFetchFrom().contains(partition.leader())) {
             return "It does not gain, because it cannot fetch from broker " + partition.leader() + ".";
-        } else if (health != null && !health.has(BrokerCondition.WELL)) {
+        } else if (health != null && !health.has(BrokerCondition.WELL) && !health.has(BrokerCondition.HANDED_OVER)) {
             return "It is held back because "
                     + BrokerCondition.named(health.condition()).clause() + ".";
         }
