@@ -65,6 +65,8 @@ class LeaksIT {
             ".*[.](JournalEntry|TopicPartition|String)|\\[B",
             // So does the list of who has created and deleted topics.
             ".*[.](TopicChanges[$]Change|ClientAct|Uuid)",
+            // The history grows for an hour.
+            ".*[.]observe[.]history[.].*|.*[.]WriteTimes[$]Quantiles",
             // The table of refusals keeps its newest rows.
             ".*[.]Refusal(Counts|Report)[$].*",
             // Each histogram of Kafka's controller keeps a sample of its values.
