@@ -344,6 +344,7 @@ class FetchHandlerTest {
         int bytes = part(response, 0).records().sizeInBytes()
                 + part(response, 1).records().sizeInBytes();
         assertThat(bytes).isLessThanOrEqualTo(1_500).isGreaterThan(1_000);
+        release(response);
     }
 
     @Test
