@@ -39,7 +39,7 @@ public final class UncachedFile {
         }
     }
 
-    /** @throws IOException also if the system or the file system has no such reads */
+    /** Also fails if the system or the file system has no such reads. */
     public static FileChannel open(Path file) throws IOException {
         if (FileRules.OF_WINDOWS) {
             throw new IOException("on Windows, Java never closes a file that it has read past the page cache");
