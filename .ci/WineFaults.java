@@ -1,6 +1,8 @@
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.SocketException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
@@ -8,7 +10,9 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Collections;
+import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -24,6 +28,8 @@ final class WineFaults {
         deleteOpenFile();
         acceptAfterReset();
         readAfterReset();
+        writeToFullSocket();
+        closeUnderWriter();
         ExecutorService threads = Executors.newCachedThreadPool();
         for (Future<Boolean> each :
                 threads.invokeAll(Collections.<Callable<Boolean>>nCopies(4, WineFaults::closeSelectors))) {
@@ -63,6 +69,43 @@ final class WineFaults {
             } catch (SocketException expected) {
                 System.out.println("a read after a reset fails, as it should");
             }
+        }
+    }
+
+    /** Windows takes all of a write or nothing, and the JDK counts on that if it writes an array of buffers. */
+    private static void writeToFullSocket() throws Exception {
+        byte[] sent = new byte[10 << 20];
+        new Random(1).nextBytes(sent);
+        ByteBuffer out = ByteBuffer.allocateDirect(sent.length).put(sent).flip();
+
+        try (ServerSocketChannel server = listen();
+                SocketChannel client = SocketChannel.open(server.getLocalAddress());
+                SocketChannel accepted = server.accept()) {
+            accepted.configureBlocking(false);
+            accepted.socket().setSendBufferSize(8_192);
+            FutureTask<byte[]> read =
+                    new FutureTask<>(() -> client.socket().getInputStream().readNBytes(sent.length));
+            new Thread(read).start();
+            while (out.hasRemaining()) {
+                accepted.write(new ByteBuffer[] {out});
+            }
+            System.out.println("the first byte that a full socket has changed: " + Arrays.mismatch(sent, read.get()));
+        }
+    }
+
+    private static void closeUnderWriter() throws Exception {
+        try (ServerSocketChannel server = listen()) {
+            Socket client = new Socket("127.0.0.1", server.socket().getLocalPort());
+            Thread writer = new Thread(new FutureTask<>(() -> {
+                client.getOutputStream().write(new byte[50 << 20]);
+                return true;
+            }));
+            writer.setDaemon(true);
+            writer.start();
+            writer.join(2_000);
+            client.close();
+            writer.join(2_000);
+            System.out.println("a writer still waits after its socket was closed: " + writer.isAlive());
         }
     }
 

@@ -83,8 +83,8 @@ class LogCleanerTest {
         metrics.add(new CleanerMetrics(cleaner::sample));
         assertThat(TestMetrics.scrape(metrics))
                 .contains("highwater_log_uncleanable{topic=\"orders\",partition=\"0\"} 1")
-                .contains("kafka_log_logcleanermanager_uncleanable_partitions_count{logDirectory=\"" + directory
-                        + "\"} 1")
+                .contains("kafka_log_logcleanermanager_uncleanable_partitions_count{logDirectory=\""
+                        + directory.toString().replace("\\", "\\\\") + "\"} 1")
                 .contains("kafka_log_logcleaner_deadthreadcount 0");
     }
 
