@@ -86,7 +86,10 @@ class SlowCausesIT {
         stage.await("topic", "CONTENTS", "holds no committed records. Above the high watermark it has 40 records");
         stage.await("topic", "RETENTION_TIME", "waits for the high watermark, which is at offset 0 of 40");
         stage.await("topic", "RETENTION_SIZE", "waits for the high watermark.* min.insync.replicas");
-        stage.await("topic", "REPLICA_BEHIND", "Broker 3 lacks .* of events-0. It does not gain: it is fenced");
+        stage.await(
+                "topic",
+                "REPLICA_BEHIND",
+                "Broker 3 (lacks 40 records of events-0|is out of sync). It does not gain: it is fenced");
     }
 
     private static void throttle(Stage stage, Admin admin) throws Exception {

@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /**
  * How far the replicas that are out of sync are behind, whether they gain, and what limits them. Those of one broker
@@ -24,7 +23,7 @@ import java.util.stream.Collectors;
  */
 final class LaggingReplicas {
     /** In one finding, the farthest behind first. */
-    private static final int MAX_LISTED = 8;
+    private static final int MAX_LISTED = 6;
 
     private static final int MAX_FINDINGS = 20;
     private static final String CAUSE = "REPLICA_BEHIND";
@@ -37,7 +36,7 @@ final class LaggingReplicas {
     /** @param records -1 if the leader does not know */
     private record Lag(PartitionName partition, long records, String trend) {
         String phrase() {
-            return (records < 0 ? "an unknown part" : Sentences.count(records, "record")) + " of " + partition + trend;
+            return Sentences.count(records, "record") + " of " + partition + trend;
         }
     }
 
@@ -81,27 +80,27 @@ final class LaggingReplicas {
     }
 
     private static Finding finding(Limit limit, List<Lag> lags) {
-        List<String> listed = lags.stream()
-                .filter(each -> each.records != 0)
-                .sorted(Comparator.comparingLong(Lag::records)
-                        .reversed()
-                        .thenComparing(each -> each.partition.topic().startsWith("__")))
-                .limit(MAX_LISTED)
+        List<String> known = lags.stream()
+                .filter(each -> each.records >= 0)
+                .sorted(Comparator.comparingLong(Lag::records).reversed())
                 .map(Lag::phrase)
-                .collect(Collectors.toCollection(ArrayList::new));
-        List<PartitionName> whole = lags.stream()
-                .filter(each -> each.records == 0)
+                .toList();
+        List<PartitionName> unknown = lags.stream()
+                .filter(each -> each.records < 0)
                 .map(Lag::partition)
                 .toList();
-        int more = lags.size() - listed.size() - whole.size();
-        if (more > 0) {
-            listed.add("less or an unknown part of " + Sentences.count(more, "more partition"));
-        }
-        if (!whole.isEmpty()) {
-            listed.add("nothing of " + Sentences.names(whole));
-        }
+        String listed = String.join(", ", known.subList(0, Math.min(MAX_LISTED, known.size())))
+                + (known.size() > MAX_LISTED
+                        ? ", and no more than that of " + Sentences.count(known.size() - MAX_LISTED, "other partition")
+                        : "");
         return Finding.fact(
-                CAUSE, "Broker " + limit.broker + " lacks " + String.join("; ", listed) + ". " + limit.sentence);
+                CAUSE,
+                "Broker " + limit.broker + (known.isEmpty() ? " is out of sync" : " lacks " + listed) + ". "
+                        + limit.sentence
+                        + (unknown.isEmpty()
+                                ? ""
+                                : " Its lag in " + Sentences.names(unknown)
+                                        + " is not known until it fetches from the present leader."));
     }
 
     private String limit(PartitionView partition, ReplicaState leader, FollowerView follower) {
