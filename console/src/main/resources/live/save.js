@@ -22,7 +22,7 @@ export class MatchFile {
   isRunning = true;
   #search;
   #report;
-  /** @type {Map<string, string>} By the places of their records. */
+  /** @type {Map<string, {partition: number, offset: number, line: string}>} By the places of their records. */
   #lines = new Map();
   #chars = 0;
   #cutRecords = 0;
@@ -51,7 +51,9 @@ export class MatchFile {
       return;
     }
     if (this.#lines.size > 0) {
-      saveFile(`${search.topic}.jsonl`, [...this.#lines.values()]);
+      // In the order of the logs, so that a key's last value is still its last when the file is sent again.
+      const ordered = [...this.#lines.values()].sort((a, b) => a.partition - b.partition || a.offset - b.offset);
+      saveFile(`${search.topic}.jsonl`, ordered.map((each) => each.line));
     }
     const outcome = `Saved ${count(this.#lines.size, 'record')}.${this.#whyIncomplete()}`;
     this.isRunning = false;
@@ -79,7 +81,7 @@ export class MatchFile {
       if (this.#hasRoom() && !this.#lines.has(place)) {
         const record = isCut(found) ? await wholeRecord(this.#search.topic, found) : found;
         const line = `${JSON.stringify(lineOf(this.#search.topic, record))}\n`;
-        this.#lines.set(place, line);
+        this.#lines.set(place, { partition: record.partition, offset: record.offset, line });
         this.#chars += line.length;
         this.#cutRecords += isCut(record) ? 1 : 0;
         this.#showProgress();

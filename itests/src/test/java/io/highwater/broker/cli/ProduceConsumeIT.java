@@ -106,8 +106,9 @@ class ProduceConsumeIT {
     @Test
     void theFileOfThePageIsSentAgain(@TempDir Path directory) throws IOException {
         Path file = Files.writeString(directory.resolve("dead.jsonl"), """
-            {"topic":"dead","partition":5,"offset":9,"timestamp":7,"transaction":"ABORTED","key":"","value":null,\
+            {"topic":"dead","partition":5,"offset":9,"timestamp":7,"transaction":"COMMITTED","key":"","value":null,\
             "headers":[{"key":{"base64":"aA=="},"value":null},{"key":"h","value":{"base64":"/w=="}}]}
+            {"transaction":"ABORTED","value":"declined"}
             """, StandardCharsets.UTF_16);
 
         CommandRun run = CommandRun.of(

@@ -72,7 +72,7 @@ final class JsonLines {
             line = MAPPER.readTree(text);
         } catch (JsonProcessingException e) {
             throw new IOException(
-                    "it is not one JSON object: "
+                    "it is not one JSON object on one line: "
                             + e.getOriginalMessage().split(" \\((start marker|of type|for )", 2)[0],
                     e);
         }

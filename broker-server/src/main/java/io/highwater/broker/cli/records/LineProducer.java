@@ -118,7 +118,9 @@ public final class LineProducer {
                 }
                 if (format.hasRecord(line)) {
                     LineRecord record = format.read(line);
-                    if (record.sizeBytes() > largestBytes) {
+                    if (record.isUncommitted()) {
+                        uncommitted.incrementAndGet();
+                    } else if (record.sizeBytes() > largestBytes) {
                         largestBytes = record.sizeBytes();
                         sendAlone(number, record, producer);
                     } else {
@@ -148,8 +150,7 @@ public final class LineProducer {
 
     @SuppressWarnings("FutureReturnValueIgnored") // the callback gets the result
     private void send(long line, LineRecord record, KafkaProducer<byte[], byte[]> producer) {
-        boolean isUncommitted = record.isUncommitted(); // the callback must not hold the record's bytes
-        long sizeBytes = record.sizeBytes();
+        long sizeBytes = record.sizeBytes(); // the callback must not hold the record's bytes
         room.acquireUninterruptibly();
         if (end.getCount() == 0) {
             return;
@@ -165,7 +166,7 @@ public final class LineProducer {
                 (written, failure) -> {
                     if (failure == null) {
                         deliveries.onWritten(line, sizeBytes);
-                        uncommitted.addAndGet(isUncommitted ? 1 : 0);
+
                     } else {
                         deliveries.onFailed(
                                 line,
@@ -193,7 +194,8 @@ public final class LineProducer {
 
     private int report() {
         if (uncommitted.get() > 0) {
-            shell.note("records of aborted or undecided transactions were written as ordinary ones: " + uncommitted);
+            shell.note("records of aborted or undecided transactions were left out: " + uncommitted
+                    + ". To write them, remove their field transaction");
         }
         String failure = deliveries.failure();
         if (failure != null) {

@@ -141,8 +141,8 @@ class RecordsPageIT {
                     .map(JsonObject::new)
                     .toList();
             assertThat(file.suggestedFilename()).isEqualTo("dead.jsonl");
-            assertThat(lines).map(each -> each.getString("value")).containsExactly("MÜLLER", value);
-            assertThat(lines.get(1).getJsonArray("headers").getJsonObject(20).getString("value"))
+            assertThat(lines).map(each -> each.getString("value")).containsExactly(value, "MÜLLER");
+            assertThat(lines.get(0).getJsonArray("headers").getJsonObject(20).getString("value"))
                     .isEqualTo(trace);
             assertThat(page.locator("#search-saved")).hasText("Saved 2 records.");
 
