@@ -20,7 +20,7 @@ class OldClientIT {
                         .getLocation()
                         .toURI())
                 .toString();
-        String old = Path.of(System.getProperty("highwater.oldClient"), "*").toString();
+        String old = System.getProperty("highwater.oldClient") + File.separator + "*";
         String printed = ShortLivedJvm.output(
                 ShortLivedJvm.command(own + File.pathSeparator + old, OldClientProgram.class.getName(), servers), 0);
 
