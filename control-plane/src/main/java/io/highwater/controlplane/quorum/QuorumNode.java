@@ -190,6 +190,17 @@ public final class QuorumNode {
                 .map(advertised -> new OwnController(
                         new Node(settings.nodeId(), advertised.host(), advertised.port()),
                         client.kraftVersion().isReconfigSupported() ? Map.of() : config.staticVoters()));
+        if (settings.isController()) {
+            Map<Integer, InetSocketAddress> fixedVoters = config.staticVoters();
+            channel.addressBy(named -> asListed(named, fixedVoters.get(named.id())));
+        }
+    }
+
+    /** A voter that starts after the election would call the leader at the address that this advertises. */
+    private Node asListed(Node named, @Nullable InetSocketAddress listed) {
+        return listed == null || client.kraftVersion().isReconfigSupported()
+                ? named
+                : new Node(named.id(), listed.getHostString(), listed.getPort());
     }
 
     /** See {@link OwnController#onCalled}. */

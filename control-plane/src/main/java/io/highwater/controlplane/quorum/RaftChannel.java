@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.message.FetchResponseData;
@@ -56,6 +57,8 @@ public final class RaftChannel implements NetworkChannel {
 
     private volatile @Nullable LeaderContact lastLeaderContact;
 
+    private volatile UnaryOperator<Node> addressing = UnaryOperator.identity();
+
     /** @param earlyElection gets notice of whether the leader answers */
     RaftChannel(
             NodeClient client,
@@ -84,6 +87,11 @@ public final class RaftChannel implements NetworkChannel {
         return listenerName;
     }
 
+    /** Sets where a node that the library names is called. */
+    void addressBy(UnaryOperator<Node> rule) {
+        addressing = rule;
+    }
+
     Optional<String> lastRefusal() {
         return client.lastRefusal();
     }
@@ -99,11 +107,12 @@ public final class RaftChannel implements NetworkChannel {
 
     @Override
     public CompletionStage<RaftResponse.Inbound> send(RaftRequest.Outbound request) {
-        Node peer = request.destination();
-        if (peer == null) {
+        Node named = request.destination();
+        if (named == null) {
             return CompletableFuture.completedFuture(
                     inbound(request, unreachable(request, Errors.BROKER_NOT_AVAILABLE)));
         }
+        Node peer = addressing.apply(named);
         return client.send(peer, MessageRequest.of(request.data()))
                 .handle((response, failure) -> {
                     if (response != null && response.errorCounts().containsKey(Errors.INCONSISTENT_CLUSTER_ID)) {

@@ -30,6 +30,9 @@ class VoterAddressesIT {
                 .build()) {
             for (NodeProcess node : cluster.nodes()) {
                 node.addSettings("advertised.listeners=PLAINTEXT://" + node.address() + ",CONTROLLER://" + nowhere);
+                if (node.id() == 3) { // it learns of the leader from others
+                    cluster.node(1).awaitServing();
+                }
                 node.start("--format", "--no-initial-controllers");
             }
             cluster.awaitBrokers(cluster.admin());
