@@ -18,6 +18,8 @@ final class KafkaTool {
 
     private static final Pattern ROW = Pattern.compile("(?m)^ +(kafka-[\\w-]+)\\) class=(\\S+)");
 
+    private static final Pattern PACKAGE = Pattern.compile("(?m)^package=(\\S+)");
+
     private KafkaTool() {}
 
     static boolean isMeant(String[] words) {
@@ -43,17 +45,16 @@ final class KafkaTool {
         if (script == null) {
             throw new StartRefusedException("Kafka's tools need the launcher, bin/highwater");
         }
+        String table = Files.readString(Path.of(script));
         Map<String, String> classes = new TreeMap<>();
-        ROW.matcher(Files.readString(Path.of(script)))
-                .results()
-                .forEach(row -> classes.put(row.group(1), row.group(2)));
+        ROW.matcher(table).results().forEach(row -> classes.put(row.group(1), row.group(2)));
         if (!classes.containsKey(name)) {
             throw new WrongUsageException("there is no tool " + name + "; "
                     + SimilarName.among(classes.keySet().stream(), name)
                             .map(similar -> "did you mean " + similar + "?")
                             .orElse("there are " + String.join(", ", classes.keySet())));
         }
-        return "org.apache.kafka.tools." + classes.get(name);
+        return PACKAGE.matcher(table).results().findFirst().orElseThrow().group(1) + classes.get(name);
     }
 
     private static void callMain(String className, List<String> words) throws ReflectiveOperationException {

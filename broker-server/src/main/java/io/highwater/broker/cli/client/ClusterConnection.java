@@ -246,11 +246,16 @@ public final class ClusterConnection {
     public StartRefusedException failure(Exception failed) {
         Throwable cause =
                 failed instanceof ExecutionException ? Objects.requireNonNullElse(failed.getCause(), failed) : failed;
-        String reason = cause instanceof TimeoutException ? new ConnectionTrial(this).findFailure() : null;
+        String reason = cause instanceof TimeoutException ? whyUnreachable() : null;
         return new StartRefusedException(
                 Phrases.printable("cannot read the cluster" + (servers().isEmpty() ? "" : " at " + servers()) + ": "
                         + (reason == null ? WatchedSelector.reasonOf(cause) : reason) + foreignSettings()),
                 failed);
+    }
+
+    /** Connects once more, and names what fails; null if a broker answers. */
+    public @Nullable String whyUnreachable() {
+        return new ConnectionTrial(this).findFailure();
     }
 
     private String foreignSettings() {

@@ -48,6 +48,7 @@ public final class LineProducer {
     private final CountDownLatch end = new CountDownLatch(1);
     private final AtomicLong uncommitted = new AtomicLong();
     private volatile boolean isInterrupted;
+    private volatile boolean hasTimedOut;
 
     /** If so, a refused record may have been written by an earlier attempt. */
     private final boolean retries;
@@ -181,6 +182,7 @@ public final class LineProducer {
 
     private String reasonOf(Exception failure) {
         if (failure instanceof TimeoutException) {
+            hasTimedOut = true;
             return "the cluster has not acknowledged it in time; " + topic.whereToAsk();
         }
         if (failure instanceof NotEnoughReplicasException) {
@@ -199,7 +201,9 @@ public final class LineProducer {
         }
         String failure = deliveries.failure();
         if (failure != null) {
-            throw new StartRefusedException(Phrases.printable(failure));
+            String cause = hasTimedOut ? topic.cluster().whyUnreachable() : null;
+            throw new StartRefusedException(
+                    Phrases.printable(failure + (cause == null ? "" : " The cluster cannot be reached: " + cause)));
         }
         if (isInterrupted || shell.notesToTerminal()) {
             shell.note(deliveries.count());
