@@ -170,7 +170,7 @@ final class FollowerProgress {
                 logEndOffset,
                 lagMs,
                 ageMs(previousFetchAtMs, nowMs),
-                lagMarks == null || inMaximalSet ? null : lagMarks.trend(leaderEnd - logEndOffset, nowMs));
+                lagMarks == null ? null : lagMarks.trend(leaderEnd - logEndOffset, nowMs));
     }
 
     private static long ageMs(long sinceMs, long nowMs) {
