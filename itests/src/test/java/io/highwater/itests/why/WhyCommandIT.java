@@ -37,7 +37,7 @@ class WhyCommandIT {
 
             stage.awaitCause("MEMBER_JOINED", "joined");
 
-            String printed = stage.why("group").out();
+            String printed = stage.why("group").out().replace(System.lineSeparator(), "\n");
             assertThat(printed)
                     .contains("Group \"--a/../b?c=d&e;f+ \\u001b[2J\\u000a\\\"ü\"")
                     .contains("member \"c\\u001b]0;x\\u0007\\u000d\\u000a! forged\"")
