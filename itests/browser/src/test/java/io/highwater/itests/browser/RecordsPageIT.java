@@ -20,6 +20,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.LongSerializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -163,7 +164,8 @@ class RecordsPageIT {
                 "addEventListener('hashchange', () => { window.hasBegun = true; }, {once: true}); window.hasBegun = false");
         page.locator("#search-" + field).fill(text);
         page.keyboard().press("Enter");
-        page.waitForFunction("window.hasBegun");
+        // waitForFunction would poll with eval, which the page's policy forbids.
+        Awaitility.await().pollInSameThread().until(() -> (Boolean) page.evaluate("window.hasBegun"));
         assertThat(page.locator("#records-note")).containsText(outcome);
     }
 }
