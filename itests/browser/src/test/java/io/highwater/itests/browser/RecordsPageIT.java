@@ -20,7 +20,6 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.LongSerializer;
 import org.apache.kafka.common.serialization.StringSerializer;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -161,11 +160,11 @@ class RecordsPageIT {
     /** Returns when the page has begun that search, and says this of it. */
     private static void find(Page page, String field, String text, String outcome) {
         page.evaluate(
-                "addEventListener('hashchange', () => { window.hasBegun = true; }, {once: true}); window.hasBegun = false");
+                "void (window.begun = new Promise((done) => addEventListener('hashchange', () => done(), {once: true})))");
         page.locator("#search-" + field).fill(text);
         page.keyboard().press("Enter");
         // waitForFunction would poll with eval, which the page's policy forbids.
-        Awaitility.await().pollInSameThread().until(() -> (Boolean) page.evaluate("window.hasBegun"));
+        page.evaluate("window.begun");
         assertThat(page.locator("#records-note")).containsText(outcome);
     }
 }
