@@ -110,6 +110,14 @@ class ProtocolExtensionsTest {
     }
 
     @Test
+    void refusedLoginsKeepTheirBytes() {
+        var answer = new HealthAnswer(BrokerCondition.WELL, Set.of(3), Set.of(3));
+
+        assertThat(answer.addTo(new DescribeLogDirsResponseData()).unknownTaggedFields())
+                .containsExactly(field(10_003, "00000001 00000003 57454c4c"), field(10_005, "00000001 00000003"));
+    }
+
+    @Test
     void theDeviceOfADirectoryKeepsItsBytes() {
         var directory = new DescribeLogDirsResult();
 

@@ -94,7 +94,7 @@ final class ReplicaAssembly {
         PartitionEvents events = node.testHooks().events().apply(eventLog);
         remote = TieringAssembly.create(node, this::partitions, this::peerRequests, status, steps);
         RecoveryServices recovery = recoveryServices(events, coordinators, steps);
-        health = new OwnHealth(controlPlane);
+        health = new OwnHealth(controlPlane, peers.refusedLogins()::brokers);
         partitions = new Partitions(
                 config,
                 controlPlane::image,

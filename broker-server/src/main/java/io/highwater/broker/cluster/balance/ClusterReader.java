@@ -137,9 +137,7 @@ final class ClusterReader {
         Map<Integer, StopCheck.Said> said = new HashMap<>();
         ask(pings, new DescribeLogDirsRequestData().setTopics(new DescribableLogDirTopicCollection()))
                 .forEach((id, response) -> said.put(id, said(response)));
-        int self = config.current().nodeId();
-        String refusal = "it runs, but refuses the login of broker " + self + ". If the brokers' password has changed,"
-                + " restart broker " + self + " with the new one";
+        String refusal = StopCheck.refusesLoginOf(config.current().nodeId());
         pings.refusingBrokers().forEach(id -> said.putIfAbsent(id, new StopCheck.Said(refusal, Set.of())));
         return said;
     }
@@ -149,7 +147,8 @@ final class ClusterReader {
             return new StopCheck.Said("it refuses the question with " + Errors.forCode(response.errorCode()), Set.of());
         }
         HealthAnswer answer = HealthAnswer.of(response);
-        return new StopCheck.Said(answer.isWell() ? null : answer.condition().clause(), answer.unreachable());
+        return new StopCheck.Said(
+                answer.isWell() ? null : answer.condition().clause(), answer.unreachable(), answer.refusing());
     }
 
     /** All partitions, by topic and index. */

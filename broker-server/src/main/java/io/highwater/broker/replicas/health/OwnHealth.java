@@ -16,6 +16,7 @@ import io.highwater.replication.health.ServiceLevel;
 import io.highwater.replication.health.Verdict;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** This broker's health, for all that act on it or show it. Only {@link HealthWatch} changes it. Any thread. */
@@ -24,6 +25,7 @@ public final class OwnHealth implements Membership {
     private static final int FLAPS_FROM = 3;
 
     private final ControlPlane controlPlane;
+    private final Supplier<List<Integer>> refusingBrokers;
     private final Membership registered;
     private final FollowerLinks links = new FollowerLinks();
     private final BrokerHistory history = new BrokerHistory(BrokerHistory.FIRST_WAIT_MS);
@@ -42,8 +44,10 @@ public final class OwnHealth implements Membership {
             Set<Integer> unreachableLeaders,
             @Nullable String whyNotReady) {}
 
-    public OwnHealth(ControlPlane controlPlane) {
+    /** The supplier lists the brokers that refuse the login of this one. */
+    public OwnHealth(ControlPlane controlPlane, Supplier<List<Integer>> refusingBrokers) {
         this.controlPlane = controlPlane;
+        this.refusingBrokers = refusingBrokers;
         this.registered = new ImageMembership(controlPlane::image);
     }
 
@@ -68,7 +72,8 @@ public final class OwnHealth implements Membership {
     /** What it tells other brokers. */
     public HealthAnswer answer() {
         Latest now = latest;
-        return new HealthAnswer(conditionOf(now), now.verdict().report().unreachable());
+        return new HealthAnswer(
+                conditionOf(now), now.verdict().report().unreachable(), Set.copyOf(refusingBrokers.get()));
     }
 
     /** Why it does not serve, unless a disk hangs: that has its own condition. */

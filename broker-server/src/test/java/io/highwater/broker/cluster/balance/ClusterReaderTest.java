@@ -89,13 +89,14 @@ class ClusterReaderTest {
     @EnumSource
     void onlyABrokerThatSaysThatItIsWellCountsAndGetsReplicas(BrokerCondition condition) {
         var response = new DescribeLogDirsResponseData().setResults(List.of(disk(1_000, 900)));
-        new HealthAnswer(condition, Set.of(2, 3)).addTo(response);
+        new HealthAnswer(condition, Set.of(2, 3), Set.of(3)).addTo(response);
 
         BrokerFacts broker = ClusterReader.described(1, null, false, response, 90);
 
         boolean isWell = condition == BrokerCondition.WELL;
         assertThat(broker.health() == Health.UP && broker.roomBytes() >= 0).isEqualTo(isWell);
-        assertThat(ClusterReader.said(response)).isEqualTo(new Said(isWell ? null : condition.clause(), Set.of(2, 3)));
+        assertThat(ClusterReader.said(response))
+                .isEqualTo(new Said(isWell ? null : condition.clause(), Set.of(2, 3), Set.of(3)));
     }
 
     @Test

@@ -44,8 +44,20 @@ public record StopCheck(
      *
      * @param trouble a clause about "it"; null if it is well
      * @param unreachable the brokers that it should replicate with, and cannot
+     * @param refusing those that refuse its login
      */
-    public record Said(@Nullable String trouble, Set<Integer> unreachable) {}
+    public record Said(@Nullable String trouble, Set<Integer> unreachable, Set<Integer> refusing) {
+        /** One without a refused login. */
+        public Said(@Nullable String trouble, Set<Integer> unreachable) {
+            this(trouble, unreachable, Set.of());
+        }
+    }
+
+    /** The trouble of a broker at which this one cannot log in. */
+    public static String refusesLoginOf(int broker) {
+        return "it runs, but refuses the login of broker " + broker + ". If the brokers' password has changed,"
+                + " restart broker " + broker + " with the new one";
+    }
 
     /**
      * Only in-sync replicas count whose brokers are well and reach each other: one that has died a moment ago is still
@@ -109,7 +121,11 @@ public record StopCheck(
             } else {
                 said.unreachable.stream()
                         .filter(others::contains)
-                        .forEach(other -> troubles.putIfAbsent(other, "broker " + id + " cannot reach it"));
+                        .forEach(other -> troubles.putIfAbsent(
+                                other,
+                                said.refusing.contains(other)
+                                        ? refusesLoginOf(id)
+                                        : "broker " + id + " cannot reach it"));
             }
         }
         return troubles;

@@ -55,6 +55,10 @@ class StopCheckTest {
         assertThat(check(ALL, List.of(), ALL, 2, Map.of(2, WELL, 3, new Said(null, Set.of(2))))
                         .reasons())
                 .contains("Broker 2 does not count: broker 3 cannot reach it.");
+        assertThat(check(ALL, List.of(), ALL, 2, Map.of(2, WELL, 3, new Said(null, Set.of(2), Set.of(2))))
+                        .reasons())
+                .anyMatch(each ->
+                        each.startsWith("Broker 2 does not count: it runs, but refuses the login of broker 3."));
         Said missesTheNode = new Said(null, Set.of(1));
         assertThat(check(ALL, List.of(), ALL, 2, Map.of(1, new Said(null, Set.of(2)), 2, missesTheNode, 3, WELL))
                         .canStop())
