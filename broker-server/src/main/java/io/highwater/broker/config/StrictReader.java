@@ -82,7 +82,15 @@ final class StrictReader extends Reader {
             } else if (isUtf16 && each == 0) {
                 fault = TextEncodings.NOT_UTF_16;
                 chars.limit(at);
+            } else if (isWideLineEnd(at)) {
+                fault = "it begins as UTF-8 and goes on as UTF-16; save it as UTF-8";
+                chars.limit(at);
             }
         }
+    }
+
+    /** The {@code >>} of Windows PowerShell appends UTF-16, which is often valid UTF-8 too. */
+    private boolean isWideLineEnd(int at) {
+        return chars.get(at) == '\r' && at + 2 < chars.limit() && chars.get(at + 1) == 0 && chars.get(at + 2) == '\n';
     }
 }

@@ -67,6 +67,17 @@ class TextEncodingsTest {
         assertThatThrownBy(lines::readLine).hasMessageContaining("save it as UTF-8");
     }
 
+    /** As the {@code >>} of Windows PowerShell appends it. */
+    @ParameterizedTest
+    @CsvSource({"UTF-16LE, c", "UTF-16BE, c", "UTF-16LE, да"})
+    void utf16BehindUtf8IsRefused(String encoding, String appended) throws IOException {
+        BufferedReader lines = TextEncodings.lines(
+                new SequenceInputStream(saved("a\r\nb\r\n", "UTF-8"), saved(appended + "\r\n", encoding)));
+
+        assertThat(lines.readLine() + lines.readLine()).isEqualTo("ab");
+        assertThatThrownBy(lines::readLine).hasMessageContaining("save it as UTF-8");
+    }
+
     private static InputStream saved(String text, String encoding) {
         return new ByteArrayInputStream(text.getBytes(Charset.forName(encoding)));
     }

@@ -248,6 +248,37 @@ class ProduceConsumeIT {
         assertThat(consume(" --group TOPIC")).isEqualTo("b\n");
     }
 
+    @ParameterizedTest
+    @CsvSource({"0, 1", "1, 1", "2, 2", "3, 3", "1000, 3"})
+    void aGroupIsMovedOnlyToAnOffsetThatExists(long asked, long committed) throws Exception {
+        TopicPartition partition = new TopicPartition(topic, 0);
+        run("produce TOPIC", "a\nb\nc");
+        admin.deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(1)))
+                .all()
+                .get();
+
+        consume(" --group TOPIC --count 0 --offset " + asked);
+
+        assertThat(admin.listConsumerGroupOffsets(topic)
+                        .partitionsToOffsetAndMetadata()
+                        .get()
+                        .get(partition)
+                        .offset())
+                .isEqualTo(committed);
+    }
+
+    @Test
+    void anErrorOfTheJvmIsNoEndOfTheInput() {
+        InputStream failing = new InputStream() {
+            @Override
+            public int read() {
+                throw new NoClassDefFoundError("Missing");
+            }
+        };
+
+        assertFails(run("produce TOPIC", failing, OutputStream.nullOutputStream()), "Missing");
+    }
+
     @Test
     @Tag("long")
     void itFollowsThroughAnOutageAndAnUncleanElection() throws Exception {

@@ -130,7 +130,7 @@ public final class LineProducer {
                 }
                 number++;
             }
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | Error e) { // or it would count as the end of the input
             if (end.getCount() > 0) { // otherwise the producer was closed under this thread
                 deliveries.onFailed(number, Phrases.cut(Reason.of(e)), false);
             }

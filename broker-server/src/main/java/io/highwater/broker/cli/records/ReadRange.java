@@ -22,12 +22,13 @@ public record ReadRange(
         boolean follows,
         long maxRecords) {
     /** The first offset to read in each of these partitions. */
-    Map<TopicPartition, Long> firstOffsets(KafkaConsumer<?, ?> consumer, Map<TopicPartition, Long> ends) {
+    Map<TopicPartition, Long> firstOffsets(
+            KafkaConsumer<?, ?> consumer, Map<TopicPartition, Long> starts, Map<TopicPartition, Long> ends) {
         Map<TopicPartition, Long> first = new HashMap<>(ends);
         if (offset != null) {
             first.replaceAll((partition, end) -> offset);
         } else if (time == null || time.isBefore(Instant.EPOCH)) {
-            first.putAll(consumer.beginningOffsets(ends.keySet()));
+            first.putAll(starts);
             if (time == null && group != null) {
                 putFound(consumer.committed(ends.keySet()), OffsetAndMetadata::offset, first);
             }

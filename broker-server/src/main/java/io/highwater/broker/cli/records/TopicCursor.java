@@ -46,18 +46,23 @@ final class TopicCursor {
     void begin(Map<TopicPartition, Long> highWatermarks) {
         consumer.assign(highWatermarks.keySet());
         Map<TopicPartition, Long> readable = consumer.endOffsets(highWatermarks.keySet());
-        range.firstOffsets(consumer, readable).forEach((partition, first) -> {
+        Map<TopicPartition, Long> starts = consumer.beginningOffsets(highWatermarks.keySet());
+        range.firstOffsets(consumer, starts, readable).forEach((partition, asked) -> {
             long end = Objects.requireNonNull(readable.get(partition));
+            long last = Math.max(end, highWatermarks.getOrDefault(partition, end));
+            // A group commits this position. One outside the log would make its members skip or repeat records.
+            long first = Math.max(Objects.requireNonNull(starts.get(partition)), Math.min(asked, last));
+            if (first != asked) {
+                shell.note(partition + " has no offset " + asked + ": going on at " + first);
+            }
             consumer.seek(partition, first);
             if (range.follows()) {
                 return;
             }
             ends.put(partition, end);
-            if (end < highWatermarks.getOrDefault(partition, end)) {
+            if (end < last) {
                 shell.note(partition + " is read up to an open transaction at offset " + end
                         + "; --set isolation.level=read_uncommitted reads on");
-            } else if (first > end) {
-                shell.note(partition + " ends at offset " + end + ", before " + first);
             }
         });
     }
