@@ -112,6 +112,7 @@ final class PastedFinder implements Finder {
         String bare = bare(text);
         if (!bare.isEmpty() && !bare.equals(text)) { // "42" is not 1420
             all.add(new Where(new PartFinder(bare, matching), (part, found) -> isWhole(found)));
+            all.add(new PartFinder('"' + bare + '"', matching)); // also behind a longer string that contains it
         }
         Matcher noted = AFTER_NOTE.matcher(text);
         if (noted.matches()) {

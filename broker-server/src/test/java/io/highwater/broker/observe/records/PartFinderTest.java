@@ -143,6 +143,7 @@ class PartFinderTest {
         order-42                               | "order-42",            | SHOWN
         order-421                              | "order-42",            |
         {"id":"order-42"}                      | order-42,              | SHOWN
+        {"of":"order-421","id":"order-42"}     | order-42,              | SHOWN
         the number 5 is alive                  | number 6 is alive      |
         0x00000000117b2261223a317d             | schema id 17 · {"a":1} | SHOWN
         0x00000000117b2261223a317d             | schema id 17 { "a": 1  | SHOWN
