@@ -105,7 +105,7 @@ enum CommandTable {
             new Row(Option.OFFSET, "begin at this offset"),
             new Row(Option.FOLLOW, "wait for new records"),
             new Row(Option.COUNT, "stop after so many"),
-            new Row(Option.GROUP, "continue this stopped group, and commit what is printed")),
+            new Row(Option.GROUP, "continue or move this stopped group, and commit what is printed")),
     WHY(
             "[group NAME | topic NAME]",
             "say what is wrong in the cluster, or with one group or topic",

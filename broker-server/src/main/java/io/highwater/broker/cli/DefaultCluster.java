@@ -75,10 +75,11 @@ record DefaultCluster(int port, List<String> folders, Shell shell) {
             try {
                 ClusterFolder folder = ClusterFolder.read(Path.of(name));
                 List<String> servers = new BackgroundNodes(folder).brokerAddresses();
+                Running found = new Running(String.join(",", servers), folder);
                 if (hasDefault && servers.contains(address())) {
-                    running.set(0, new Running(address(), folder));
+                    running.set(0, found);
                 } else if (!servers.isEmpty()) {
-                    running.add(new Running(String.join(",", servers), folder));
+                    running.add(found);
                 }
             } catch (IOException | InvalidPathException | StartRefusedException e) {
                 shell.note(name + " is ignored: " + Reason.of(e));

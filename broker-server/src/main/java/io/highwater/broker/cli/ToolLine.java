@@ -42,7 +42,7 @@ record ToolLine(String tool, List<String> words) {
         if (settings.containsKey("bootstrap.controllers")) {
             return with("--bootstrap-controller", String.valueOf(settings.get("bootstrap.controllers")));
         }
-        return with(SERVERS, otherwise.choose(!onlyReads(settings), file != null));
+        return with(SERVERS, otherwise.choose(!onlyReads(), file != null));
     }
 
     private boolean lacksAddress() {
@@ -60,10 +60,9 @@ record ToolLine(String tool, List<String> words) {
     }
 
     /** Whatever is not known to read counts as a change. */
-    private boolean onlyReads(Map<String, Object> settings) {
+    private boolean onlyReads() {
         return switch (tool) {
             case "kafka-broker-api-versions", "kafka-get-offsets", "kafka-log-dirs", "kafka-groups" -> true;
-            case "kafka-console-consumer" -> !has("--?g.*|.*group\\.id=.*") && !settings.containsKey("group.id");
             case "kafka-cluster", "kafka-features", "kafka-metadata-quorum", "kafka-transactions" ->
                 has("cluster-id|list|list-endpoints|describe|describe-producers|find-hanging") && !has("abort|force.*");
             default -> has("--(list|describe|generate|dry-run)") && !has("--(execute|delete.*)");

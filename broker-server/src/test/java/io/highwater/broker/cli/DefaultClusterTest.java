@@ -77,10 +77,11 @@ class DefaultClusterTest {
     }
 
     @Test
-    void aClusterAtTheDefaultAddressCountsOnce() throws Exception {
-        folder("own", usual.getLocalPort(), true);
+    void aClusterAtTheDefaultAddressCountsOnceWithAllItsBrokers() throws Exception {
+        ClusterFolder own = folder("own", usual.getLocalPort(), true);
+        run(Files.createDirectory(own.node(2)));
 
-        assertThat(cluster.choose(true, false)).isEqualTo(address);
+        assertThat(cluster.choose(true, false)).isEqualTo(address + "," + own.address(2));
     }
 
     @ParameterizedTest
@@ -123,8 +124,7 @@ class DefaultClusterTest {
         consumer-groups --reset-offsets --dry-run                | --bootstrap-server DEFAULT *
         consumer-groups --reset-offsets --execute                | refused
         reassign-partitions --verify                             | refused
-        console-consumer --topic t                               | --bootstrap-server DEFAULT *
-        console-consumer --topic t --group g                     | refused
+        console-consumer --topic t                               | refused
         cluster cluster-id                                       | * --bootstrap-server DEFAULT
         cluster unregister -b a:1                                | *
         metadata-quorum describe --status                        | --bootstrap-server DEFAULT *
@@ -147,13 +147,18 @@ class DefaultClusterTest {
         }
     }
 
-    private void folder(String name, int port, boolean runs) throws IOException {
-        Path node = Files.createDirectory(ClusterFolder.create(directory.resolve(name), 2, port, "secure=no")
-                .node(1));
+    private ClusterFolder folder(String name, int port, boolean runs) throws IOException {
+        ClusterFolder folder = ClusterFolder.create(directory.resolve(name), 2, port, "secure=no");
+        Path node = Files.createDirectory(folder.node(1));
         if (runs) {
-            Process idle = new ProcessBuilder("sh", "-c", "read line", "sh", "-c", node + "/server.properties").start();
-            nodes.add(idle);
-            Files.writeString(node.resolve("pid"), idle.pid() + "\n");
+            run(node);
         }
+        return folder;
+    }
+
+    private void run(Path node) throws IOException {
+        Process idle = new ProcessBuilder("sh", "-c", "read line", "sh", "-c", node + "/server.properties").start();
+        nodes.add(idle);
+        Files.writeString(node.resolve("pid"), idle.pid() + "\n");
     }
 }
