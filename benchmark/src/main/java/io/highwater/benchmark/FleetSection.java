@@ -15,7 +15,12 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Many clients behind one address, on one node.
+ * Many clients behind one address, on one node with 1 GiB of heap. All begin at the same moment, and the time ends when
+ * the last is done. Time and CPU are medians of the rounds after the warm-up.
+ *
+ * <p>Two cores cannot run a thousand Java clients, so the larger fleets are replayed: see {@link
+ * io.highwater.benchmark.fleet.ReplayedClient}. Errors from which Java's consumer and admin client recover only add to
+ * the time. Kafka's listen backlog of 50 overflows in some runs of {@code reconnect}, which then take far longer.
  *
  * @param length the factor for the rounds
  * @param size the factor for clients, groups and topics
