@@ -7,6 +7,7 @@ import io.highwater.broker.cli.records.Shell;
 import io.highwater.testkit.HighwaterTestCluster;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -269,9 +270,9 @@ class ProduceConsumeIT {
 
     @Test
     void anErrorOfTheJvmIsNoEndOfTheInput() {
-        InputStream failing = new InputStream() {
+        InputStream failing = new FilterInputStream(InputStream.nullInputStream()) {
             @Override
-            public int read() {
+            public int read(byte[] bytes, int offset, int length) {
                 throw new NoClassDefFoundError("Missing");
             }
         };
