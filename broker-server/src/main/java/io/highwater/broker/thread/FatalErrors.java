@@ -5,8 +5,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Tells a node that one of its threads has met an {@link InternalError}. The JVM throws it if a mapped page cannot be
- * read or written, because its file was cut or its disk has failed. The thread first goes on with wrong bytes, and may get
- * the error much later, in other code. So nobody knows what is left undone, and the node must stop.
+ * read or written, because its file was cut or its disk has failed or is full. The thread first goes on with wrong bytes,
+ * and may get the error much later, in other code. So nobody knows what is left undone, and the node must stop.
  *
  * <p>Code that catches errors passes them to {@link #check}. Several nodes can share a JVM, so each thread knows the
  * listener of its node, and passes it on to the threads that it creates. Any thread.
@@ -47,7 +47,7 @@ public final class FatalErrors {
             if (cause instanceof InternalError) {
                 node.onFatalError(
                         "thread " + Thread.currentThread().getName() + " has met an error of the JVM, which comes if"
-                                + " an open file of a log was cut or its disk has failed",
+                                + " an open file of a log was cut, or its disk has failed or has no space left",
                         cause);
                 return;
             }

@@ -27,12 +27,16 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Another program fills the disk of a log directory, and may also take the reserve that the node then gives up. */
 @Tag("long")
 class DiskFilledByOthersIT {
     private static final long DISK_BYTES = 64 << 20;
     private static final int BLOCK_BYTES = 4096;
+    private static final int SMALL_CHANGE = 1;
+    private static final int LARGE_CHANGE = 2_000;
 
     private final SmallDisks disks = new SmallDisks();
 
@@ -53,20 +57,25 @@ class DiskFilledByOthersIT {
         }
     }
 
-    @Test
-    void aNodeGoesOnWhileItsMetadataLogHasTheReserveAndStartsAgainAfterItHasLostIt() throws Exception {
-        start();
+    /** A large change is refused by the log's file. A small one fits there, but needs a mapped page of the index. */
+    @ParameterizedTest
+    @ValueSource(ints = {LARGE_CHANGE, SMALL_CHANGE})
+    void aNodeGoesOnWhileItsMetadataLogHasTheReserveAndStartsAgainAfterItHasLostIt(int lastChange) throws Exception {
+        start("metadata.max.idle.interval.ms=0");
         fillUntilTheReserveIsFree();
-        writeMetadata().get(1, TimeUnit.MINUTES);
+        writeMetadata(LARGE_CHANGE).get(1, TimeUnit.MINUTES);
         makeRoom();
         Clients.writeNumbered(node.address(), "events", 10, 20, Map.of());
 
         fillUntilTheReserveIsFree();
         fill();
-        var unused = writeMetadata();
+        await().alias("the node has ended").until(() -> {
+            var unused = writeMetadata(lastChange);
+            return !node.isRunning();
+        });
 
         assertThat(node.awaitExitCode()).isOne();
-        assertThat(node.console()).contains("fatal", "No space left on device");
+        assertThat(node.console()).contains("fatal").containsIgnoringCase("no space left");
         Files.delete(download);
         node.start();
         node.awaitServing();
@@ -79,7 +88,7 @@ class DiskFilledByOthersIT {
         fillUntilTheReserveIsFree();
         fill();
 
-        writeMetadata().get(1, TimeUnit.MINUTES);
+        writeMetadata(LARGE_CHANGE).get(1, TimeUnit.MINUTES);
         await().alias("a checkpoint has failed").until(() -> node.console().contains("No space left on device"));
 
         makeRoom();
@@ -126,10 +135,10 @@ class DiskFilledByOthersIT {
         await().until(() -> Files.exists(reserve()));
     }
 
-    /** Needs new blocks for the metadata log, as the empty records of an idle node do after some minutes. */
-    private KafkaFuture<Void> writeMetadata() {
+    /** Makes the metadata log grow, as the empty records of an idle node do. */
+    private KafkaFuture<Void> writeMetadata(int replicas) {
         int brokerId = ++changes;
-        String value = IntStream.range(0, 2_000)
+        String value = IntStream.range(0, replicas)
                 .mapToObj(partition -> partition + ":" + brokerId)
                 .collect(Collectors.joining(","));
         return cluster.admin()
