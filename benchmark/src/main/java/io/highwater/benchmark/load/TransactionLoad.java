@@ -86,6 +86,8 @@ public final class TransactionLoad implements MeasuredLoad {
         if (withOffsets) {
             producer.sendOffsetsToTransaction(offsets(), group);
         }
+        // Otherwise a preempted sender thread of Kafka's client can send the commit ahead of the records.
+        producer.flush();
         producer.commitTransaction();
     }
 
