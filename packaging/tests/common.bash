@@ -36,6 +36,17 @@ keep_changes_in_memory() { # FOLDER...: without the first slash
     done
 }
 
+# On a busy machine, all containers of a cgroup together would get the CPU time of one thread. This gives them that of eight.
+give_cpu_share() { # CGROUP
+    if [ -e /sys/fs/cgroup/cpu/cpu.shares ]; then
+        mkdir -p "/sys/fs/cgroup/cpu/$1"
+        echo 8192 > "/sys/fs/cgroup/cpu/$1/cpu.shares"
+    elif grep -qsw cpu /sys/fs/cgroup/cgroup.subtree_control; then
+        mkdir -p "/sys/fs/cgroup/$1"
+        echo 800 > "/sys/fs/cgroup/$1/cpu.weight"
+    fi
+}
+
 check() { # WHAT COMMAND...: ends the test if the command fails
     if ! "${@:2}" > $work/output 2>&1; then
         tail -n 30 $work/output $work/*.log >&2 2> /dev/null || true

@@ -19,6 +19,7 @@ start_engine() {
     # Each saves an image that Testcontainers would pull.
     export TESTCONTAINERS_RYUK_DISABLED=true TESTCONTAINERS_CHECKS_DISABLE=true TESTCONTAINERS_HOST_OVERRIDE=localhost
     unset DOCKER_CONTEXT DOCKER_TLS_VERIFY
+    give_cpu_share "$cgroup"
     dockerd --config-file "$work/daemon.json" --data-root "$work/engine" --exec-opt native.cgroupdriver=cgroupfs \
         --cgroup-parent "$cgroup" -H $DOCKER_HOST > "$work/engine.out" 2>&1 &
     engine=$!
@@ -32,7 +33,7 @@ stop_engine() {
     local status=$? container
     if [ $status != 0 ]; then
         for container in $(docker ps -aq); do
-            docker logs "$container" 2>&1 | grep -v $'^\tat ' | tail -n 20 || true
+            docker logs "$container" 2>&1 | awk '/^\tat / { if (++frames > 3) next; print; next } { frames = 0; print }' | tail -n 30 || true
             docker inspect -f '{{.Name}} {{json .State}}' "$container" || true
         done >&2
     fi

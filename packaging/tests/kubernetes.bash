@@ -75,9 +75,7 @@ make_cgroups() {
         mkdir "$folder/$cgroup"
         cgroups+=("$folder/$cgroup")
     done < <(findmnt -rno TARGET -t cgroup,cgroup2)
-    # All pods together would otherwise get the share of one thread.
-    folder=/sys/fs/cgroup/cpu/$cgroup
-    [ ! -e $folder/cpu.shares ] || echo 8192 > $folder/cpu.shares
+    give_cpu_share "$cgroup"
 }
 
 make_network() {
