@@ -2,8 +2,8 @@ package io.highwater.storage.log;
 
 import io.highwater.storage.segment.Segment;
 import io.highwater.storage.segment.SegmentLease;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 
 /**
  * The segments of one state of a log, for work that takes too long to be repeated. They stay readable if they are deleted
@@ -19,8 +19,19 @@ record LeasedSegments(List<SegmentLease> all) implements AutoCloseable {
 
     /** Owner. */
     static LeasedSegments of(List<Segment> segments) {
-        return new LeasedSegments(
-                segments.stream().map(Segment::lease).filter(Objects::nonNull).toList());
+        return below(Long.MAX_VALUE, segments);
+    }
+
+    /** Those of the ascending segments that begin below an offset. Hot: each sync calls it. */
+    static LeasedSegments below(long offset, List<Segment> segments) {
+        List<SegmentLease> leases = new ArrayList<>(1);
+        for (int i = 0; i < segments.size() && segments.get(i).baseOffset() < offset; i++) {
+            SegmentLease lease = segments.get(i).lease();
+            if (lease != null) {
+                leases.add(lease);
+            }
+        }
+        return new LeasedSegments(leases);
     }
 
     /** The one with an offset, or else the first one, and all later ones. */

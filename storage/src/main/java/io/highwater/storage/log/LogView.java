@@ -182,9 +182,7 @@ public final class LogView implements LogOffsets {
 
     /** The same for the segment with {@code from} and all later ones, as far as they begin below {@code to}. */
     LeasedSegments keepSegments(long from, long to) {
-        LeasedSegments leased = LeasedSegments.of(state.segments.from(from).stream()
-                .takeWhile(each -> each.baseOffset() < to)
-                .toList());
+        LeasedSegments leased = LeasedSegments.below(to, state.segments.from(from));
         keep(leased::close);
         return leased;
     }
