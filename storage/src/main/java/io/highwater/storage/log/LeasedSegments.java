@@ -22,7 +22,7 @@ record LeasedSegments(List<SegmentLease> all) implements AutoCloseable {
         return below(Long.MAX_VALUE, segments);
     }
 
-    /** Those of the ascending segments that begin below an offset. Hot: each sync calls it. */
+    /** Those of the ascending segments that begin below an offset. Owner or {@link LogView}. Hot: each sync calls it. */
     static LeasedSegments below(long offset, List<Segment> segments) {
         List<SegmentLease> leases = new ArrayList<>(1);
         for (int i = 0; i < segments.size() && segments.get(i).baseOffset() < offset; i++) {

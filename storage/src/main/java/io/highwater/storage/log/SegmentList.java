@@ -54,7 +54,7 @@ final class SegmentList {
      */
     List<Segment> from(long offset) {
         Segment[] now = content.segments;
-        return List.of(now).subList(Math.max(0, floor(now, offset)), now.length);
+        return List.of(Arrays.copyOfRange(now, Math.max(0, floor(now, offset)), now.length));
     }
 
     /** The last segment whose base offset is at most {@code offset}; null if there is none. */
