@@ -33,7 +33,7 @@ stop_engine() {
     local status=$? container
     if [ $status != 0 ]; then
         for container in $(docker ps -aq); do
-            docker logs "$container" 2>&1 | awk '/^\tat / { if (++frames > 3) next; print; next } { frames = 0; print }' | tail -n 30 || true
+            docker logs "$container" 2>&1 | awk '!/^\tat / { frames = -1 } ++frames <= 3' | tail -n 30 || true
             docker inspect -f '{{.Name}} {{json .State}}' "$container" || true
         done >&2
     fi

@@ -50,9 +50,15 @@ final class JavaModule {
      * with "Text file busy", before any code of the image has run.
      */
     private static void whilePaused(GenericContainer<?> container, Runnable copy) {
-        container.getDockerClient().pauseContainerCmd(container.getContainerId()).exec();
+        container
+                .getDockerClient()
+                .pauseContainerCmd(container.getContainerId())
+                .exec();
         copy.run();
-        container.getDockerClient().unpauseContainerCmd(container.getContainerId()).exec();
+        container
+                .getDockerClient()
+                .unpauseContainerCmd(container.getContainerId())
+                .exec();
     }
 
     private static void start(String name, int port, GenericContainer<?> container) {
