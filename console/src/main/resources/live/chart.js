@@ -124,7 +124,7 @@ export class Chart {
     const axis = { font: FONT, stroke: () => color('soft'), ticks: { show: false }, grid: { stroke: () => color('track'), width: 1 } };
     return {
       ...this.#size(),
-      padding: [8, 14, 0, 0],
+      padding: [8, 22, 0, 0],
       legend: { show: false },
       cursor: { y: false, points: { show: false }, drag: { x: false, y: false }, sync: { key: 'history' } },
       scales: {
