@@ -93,6 +93,11 @@ final class QueueAndTier {
                     Map.of());
         }
         var unused = receive(address, round + 2);
+        awaitOnlyInStore(admin, (long) round * VALUES.size() - 1);
+    }
+
+    /** Waits until the tiered topic's records below this offset have left the disk. */
+    static void awaitOnlyInStore(Admin admin, long offset) {
         TopicPartition tiered = new TopicPartition(TIERED, 0);
         eventually()
                 .alias("records leave the disk")
@@ -100,7 +105,7 @@ final class QueueAndTier {
                                 .partitionResult(tiered)
                                 .get()
                                 .offset()
-                        >= (long) round * VALUES.size() - 1);
+                        >= offset);
     }
 
     /** The values that the share group gets until it has at least so many. */

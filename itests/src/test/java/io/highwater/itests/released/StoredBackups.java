@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
 
 /** What releases store for backups from 0.5 on, and the JSON fields and metrics that they show of it. */
 final class StoredBackups {
@@ -133,6 +134,10 @@ final class StoredBackups {
                     StoredContent.of(cluster.startFirst(Map.of()).address(), true));
             run("restore --finish", id, "-c", file, "--bootstrap-server", node.address());
             run("restore --topics", "orders", id, "--as", "copy", "-c", file, "--bootstrap-server", node.address());
+            // The first upload creates the store, some time after the restore has switched tiering on again.
+            try (Admin admin = Admin.create(Map.of("bootstrap.servers", node.address()))) {
+                QueueAndTier.awaitOnlyInStore(admin, 1);
+            }
             cluster.stopFirst();
             Archives.pack(node.data(), archives.resolve(MARKED));
             Archives.pack(tierOf(scratch, "restored"), archives.resolve(MARKED_TIER));
