@@ -104,6 +104,12 @@ public interface ClusterImage {
         return isByName(topicId) ? partition(topic, index) : partition(topicId, index);
     }
 
+    /** Whether the partition exists and is assigned to the broker. Hot. */
+    default boolean hasReplica(Uuid topicId, int index, int brokerId) {
+        PartitionView view = partition(topicId, index);
+        return view != null && view.assignedTo(brokerId);
+    }
+
     /**
      * The settings of this resource itself, without defaults. The broker with an empty name has the defaults of all
      * brokers.

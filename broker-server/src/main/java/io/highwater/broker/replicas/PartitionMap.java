@@ -1,6 +1,7 @@
 package io.highwater.broker.replicas;
 
 import io.highwater.broker.partition.Partition;
+import io.highwater.broker.partition.RoleView;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.PartitionView;
 import java.nio.file.Path;
@@ -17,8 +18,9 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All partitions of this broker. Lookups need no lock and allocate nothing; changes are synchronized. Hot: {@link
- * #lookup}.
+ * All partitions of this broker. Lookups need no lock; changes are synchronized. A lookup finds only replicas that the
+ * latest metadata have, because a deleted one stays here until its image is applied. Hot: {@link #lookup}, {@link
+ * #becomingLeader}.
  */
 final class PartitionMap {
     private static final PartitionLookup UNKNOWN = PartitionLookup.refused(Errors.UNKNOWN_TOPIC_OR_PARTITION);
@@ -26,12 +28,14 @@ final class PartitionMap {
     private static final PartitionLookup ELSEWHERE = PartitionLookup.refused(Errors.NOT_LEADER_OR_FOLLOWER);
     private static final PartitionLookup OFFLINE = PartitionLookup.refused(Errors.KAFKA_STORAGE_ERROR);
 
+    private final int nodeId;
     private final Supplier<ClusterImage> image;
     private final Map<String, Topic> byName = new ConcurrentHashMap<>();
     private final Map<Uuid, Topic> byId = new ConcurrentHashMap<>();
 
-    /** @param image the latest metadata, to find the right error for partitions that are not here */
-    PartitionMap(Supplier<ClusterImage> image) {
+    /** @param image the latest metadata */
+    PartitionMap(int nodeId, Supplier<ClusterImage> image) {
+        this.nodeId = nodeId;
         this.image = image;
     }
 
@@ -75,10 +79,12 @@ final class PartitionMap {
     /** The array is replaced when a slot changes. */
     private static final class Topic {
         final String name;
+        final Uuid id;
         volatile @Nullable Slot[] slots = {};
 
-        Topic(String name) {
+        Topic(String name, Uuid id) {
             this.name = name;
+            this.id = id;
         }
 
         @Nullable
@@ -98,27 +104,49 @@ final class PartitionMap {
     }
 
     PartitionLookup lookup(String name, int index) {
-        Topic topic = byName.get(name);
-        Slot slot = topic == null ? null : topic.slot(index);
+        ClusterImage now = image.get();
+        Slot slot = current(byName.get(name), index, now);
         if (slot != null) {
             return slot.lookup();
         }
-        return image.get().partition(name, index) == null ? UNKNOWN : ELSEWHERE;
+        return now.partition(name, index) == null ? UNKNOWN : ELSEWHERE;
     }
 
     PartitionLookup lookup(Uuid id, int index) {
-        Topic topic = byId.get(id);
-        Slot slot = topic == null ? null : topic.slot(index);
+        ClusterImage now = image.get();
+        Slot slot = current(byId.get(id), index, now);
         if (slot != null) {
             PartitionLookup found = slot.lookup();
-            // It was deleted, and will soon be removed from this map.
+            // It was deleted just now, and will soon be removed from this map.
             return found.error() == Errors.UNKNOWN_TOPIC_OR_PARTITION ? UNKNOWN_ID : found;
         }
-        ClusterImage now = image.get();
         if (now.topic(id) == null) {
             return UNKNOWN_ID;
         }
         return now.partition(id, index) == null ? UNKNOWN : ELSEWHERE;
+    }
+
+    /**
+     * The partition in the latest metadata, if they make this broker its leader and have not reached the replica yet;
+     * otherwise null. A replica that is offline, or is held back although it knows of the election, does not count.
+     */
+    @Nullable
+    PartitionView becomingLeader(String name, Uuid id, int index) {
+        ClusterImage now = image.get();
+        Slot slot = current(ClusterImage.isByName(id) ? byName.get(name) : byId.get(id), index, now);
+        Partition partition = slot == null ? null : slot.lookup().partition();
+        RoleView role = partition == null ? null : partition.role();
+        if (slot != null && (role == null || role.leading())) {
+            return null;
+        }
+        PartitionView view = now.partition(name, id, index);
+        return view != null && view.leader() == nodeId && (role == null || role.leaderEpoch() < view.leaderEpoch())
+                ? view
+                : null;
+    }
+
+    private @Nullable Slot current(@Nullable Topic topic, int index, ClusterImage now) {
+        return topic != null && now.hasReplica(topic.id, index, nodeId) ? topic.slot(index) : null;
     }
 
     /** The partition in any state, or null. */
@@ -252,7 +280,7 @@ final class PartitionMap {
     }
 
     private void set(TopicPartition partition, Uuid topicId, @Nullable Slot slot) {
-        Topic topic = byId.computeIfAbsent(topicId, id -> new Topic(partition.topic()));
+        Topic topic = byId.computeIfAbsent(topicId, id -> new Topic(partition.topic(), id));
         @Nullable Slot[] before = topic.slots;
         @Nullable Slot[] after = new @Nullable Slot[Math.max(before.length, partition.partition() + 1)];
         System.arraycopy(before, 0, after, 0, before.length);

@@ -105,7 +105,7 @@ public final class Partitions implements ImageListener, AutoCloseable {
         this.metadataDisk = config.current().logDirs().contains(metadata)
                 ? null
                 : new DirectoryDisk(metadata, () -> 0, services.clock());
-        this.map = new PartitionMap(image);
+        this.map = new PartitionMap(services.nodeId(), image);
         this.directories = new DataDirectories(onAllDirectoriesFailed);
         CurrentSettings settings = new CurrentSettings(config, image);
         AppliedImage applied = new AppliedImage(services.nodeId());
@@ -205,12 +205,9 @@ public final class Partitions implements ImageListener, AutoCloseable {
         return promise.future();
     }
 
-    /**
-     * If the newest metadata make this broker the leader of the partition: completes when they are applied. Otherwise
-     * null.
-     */
-    public @Nullable Future<Void> becomingLeader(@Nullable PartitionView view) {
-        return view == null || view.leader() != shared.partitions().nodeId() ? null : applied();
+    /** See {@link PartitionMap#becomingLeader}; by name or by id, as a request gives the topic. Hot. */
+    public @Nullable PartitionView becomingLeader(String topic, Uuid topicId, int index) {
+        return map.becomingLeader(topic, topicId, index);
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.highwater.broker.limits.quota.ThrottledCopies;
 import io.highwater.broker.metrics.Metrics;
 import io.highwater.broker.metrics.TestMetrics;
 import io.highwater.broker.partition.ControllerRequests;
+import io.highwater.broker.thread.Threads;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.partition.PartitionEvents;
 import io.highwater.broker.partition.PartitionServices;
@@ -49,6 +50,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -97,11 +99,13 @@ public final class TestNode implements AutoCloseable, ControllerRequests, Partit
     public volatile boolean ignoresRepairs;
 
     private final ExecutorService repairs = RecoveryServices.repairThread();
+    private final ExecutorService applier = Executors.newSingleThreadExecutor(Threads.named("highwater-partitions"));
     private final List<LogDirectory> directories;
     private final Map<String, TopicView> topics;
     private final Map<String, Map<String, String>> configs = new HashMap<>();
     private final Map<Integer, BrokerView> brokers = new ConcurrentHashMap<>();
     private ClusterImage image = ClusterImage.empty();
+    private volatile boolean isApplying = true;
 
     /** Opens the directories and applies a first image with {@code topics}. */
     public TestNode(Map<String, TopicView> topics, Path... paths) throws Exception {
@@ -171,7 +175,8 @@ public final class TestNode implements AutoCloseable, ControllerRequests, Partit
                         new RepairEvents(this),
                         whole -> {},
                         () -> brokers.containsKey(ID) ? brokers.get(ID).brokerEpoch() : -1),
-                cause -> {});
+                cause -> {},
+                applier);
         previousEpoch = partitions.use(directories);
         apply(List.of(), Set.of());
         partitions.loaded().await();
@@ -289,6 +294,18 @@ public final class TestNode implements AutoCloseable, ControllerRequests, Partit
         return gate;
     }
 
+    /** The controller's decisions are in the image at once, but reach the replicas only when the result is run. */
+    public Runnable stopApplying() {
+        CompletableFuture<Void> gate = new CompletableFuture<>();
+        isApplying = false;
+        applier.execute(gate::join);
+        return () -> {
+            isApplying = true;
+            gate.complete(null);
+            awaitWork();
+        };
+    }
+
     /** A broker registers: from now on the image knows it by that epoch. */
     public void register(int brokerId, long brokerEpoch) {
         brokers.put(
@@ -353,7 +370,9 @@ public final class TestNode implements AutoCloseable, ControllerRequests, Partit
             }
         }
         partitions.onChange(ImageChanges.of(before, after, deleted, changes, changedConfigs, Set.of(), false, false));
-        partitions.applied().await();
+        if (isApplying) {
+            partitions.applied().await();
+        }
     }
 
     @Override

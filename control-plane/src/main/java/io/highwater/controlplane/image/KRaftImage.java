@@ -24,6 +24,8 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.BrokerRegistration;
+import org.apache.kafka.metadata.PartitionRegistration;
+import org.apache.kafka.metadata.Replicas;
 import org.apache.kafka.metadata.ControllerRegistration;
 import org.jspecify.annotations.Nullable;
 
@@ -168,6 +170,14 @@ final class KRaftImage implements ClusterImage {
     public @Nullable PartitionView partition(String topic, int index) {
         TopicView view = topic(topic);
         return view == null ? null : view.partition(index);
+    }
+
+    /** Without the view of the topic, which takes long to make after a change of a large one. */
+    @Override
+    public boolean hasReplica(Uuid topicId, int index, int brokerId) {
+        TopicImage topic = image.topics().getTopic(topicId);
+        PartitionRegistration partition = topic == null ? null : topic.partitions().get(index);
+        return partition != null && Replicas.contains(partition.replicas, brokerId);
     }
 
     @Override

@@ -4,7 +4,6 @@ import io.highwater.broker.api.ApiHandler;
 import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.api.Delays;
 import io.highwater.broker.api.ProducedBatch;
-import io.highwater.broker.api.RetryWait;
 import io.highwater.broker.api.UnanswerableException;
 import io.highwater.broker.limits.StateLimit;
 import io.highwater.broker.partition.AppendOutcome;
@@ -12,7 +11,6 @@ import io.highwater.broker.partition.Partition;
 import io.highwater.broker.replicas.PartitionLookup;
 import io.highwater.broker.replicas.Partitions;
 import io.highwater.controlplane.ClusterImage;
-import io.highwater.controlplane.TopicView;
 import io.highwater.storage.validation.ValidationBudget;
 import io.vertx.core.Future;
 import java.util.Iterator;
@@ -38,8 +36,8 @@ import org.jspecify.annotations.Nullable;
  * connection), 1 when the leader has it, -1 when all in-sync replicas have it or {@code timeoutMs} has passed. v7:
  * zstd. v8: which records are to blame. v10: where the leader is now. v13: topic ids instead of names. Hot.
  *
- * <p>The records of a transaction wait until its coordinator has confirmed their partitions, see
- * {@link TransactionCheck}.
+ * <p>A request first waits for partitions that this broker is about to lead, see {@link LeadershipWait}. The records of
+ * a transaction then wait until its coordinator has confirmed their partitions, see {@link TransactionCheck}.
  *
  * <p>Records are checked on the event loop as long as that is quick. Where it is not (a small compressed batch may hold
  * gigabytes), or a log needs new files, a worker goes on with the request, batch by batch.
@@ -59,11 +57,11 @@ final class ProduceHandler implements ApiHandler<ProduceRequestData> {
     private final Executor workers;
     private final TransactionCheck transactions;
     private final ProducerAdmission admission;
-    private final Delays delays;
+    private final LeadershipWait leadership;
     private final RefusedBatches refusedBatches = new RefusedBatches();
 
     /**
-     * Keeps only the {@link RefusedBatches} between requests.
+     * Keeps only the {@link RefusedBatches} and the {@link LeadershipWait} between requests.
      *
      * @param image the newest: where leaders are
      * @param workers check records that take long
@@ -75,7 +73,7 @@ final class ProduceHandler implements ApiHandler<ProduceRequestData> {
             TransactionCheck transactions,
             ProducerAdmission admission,
             Delays delays) {
-        this.delays = delays;
+        this.leadership = new LeadershipWait(partitions, delays);
         this.admission = admission;
         this.transactions = transactions;
         this.partitions = partitions;
@@ -102,17 +100,10 @@ final class ProduceHandler implements ApiHandler<ProduceRequestData> {
     private Future<@Nullable ApiMessage> append(ApiRequest request, ProduceRequestData body) {
         ProduceTurn turn = new ProduceTurn(request, body, image);
         Appends appends = new Appends(request, body, turn);
-        if (ProducedBatch.isTransactional(body)) {
-            Future<TransactionCheck.Result> checked = transactions.check(request, body, appends.access);
-            if (!checked.isComplete()) {
-                checked.onSuccess(result -> {
-                            appends.checked = result;
-                            workers.execute(appends);
-                        })
-                        .onFailure(turn::fail);
-                return turn.answer();
-            }
-            appends.checked = checked.result();
+        Future<Void> prepared = appends.prepare();
+        if (!prepared.succeeded()) {
+            prepared.onSuccess(ready -> workers.execute(appends)).onFailure(turn::fail);
+            return turn.answer();
         }
         ValidationBudget onLoop = ValidationBudget.postponedBeyond(CHECKED_ON_LOOP_BYTES);
         while (appends.hasNext()) {
@@ -136,7 +127,6 @@ final class ProduceHandler implements ApiHandler<ProduceRequestData> {
         private final Iterator<TopicProduceData> topics;
         private @Nullable TopicProduceData topic;
         private int next;
-        private @Nullable Future<Void> leading;
         private @Nullable ValidationBudget onWorker;
 
         /** Set before the first append. */
@@ -148,6 +138,28 @@ final class ProduceHandler implements ApiHandler<ProduceRequestData> {
             this.turn = turn;
             this.access = ProduceAccess.of(request, body, image);
             this.topics = body.topicData().iterator();
+        }
+
+        /** Completes when the first batch may be appended. */
+        Future<Void> prepare() {
+            Future<Void> leading = leadership.of(request, body, access);
+            if (!ProducedBatch.isTransactional(body)) {
+                return leading;
+            }
+            if (leading.isComplete()) {
+                return checkTransaction();
+            }
+            // On a worker, because the check takes the locks of partitions.
+            return Future.fromCompletionStage(
+                            leading.toCompletionStage().thenApplyAsync(leads -> checkTransaction(), workers))
+                    .compose(check -> check);
+        }
+
+        private Future<Void> checkTransaction() {
+            return transactions
+                    .check(request, body, access)
+                    .map(result -> checked = result)
+                    .mapEmpty();
         }
 
         boolean hasNext() {
@@ -184,11 +196,10 @@ final class ProduceHandler implements ApiHandler<ProduceRequestData> {
         }
 
         private void add(TopicProduceData of, PartitionProduceData partition, Future<AppendOutcome> outcome) {
-            boolean isRefused = outcome.succeeded() && outcome.result().error() != Errors.NONE;
-            if (isRefused) {
+            if (outcome.succeeded() && outcome.result().error() != Errors.NONE) {
                 refusedBatches.onRefused(of, partition, outcome.result().error(), request.arrivalNanos());
             }
-            turn.add(of, partition, isRefused ? whenWorthRetrying(outcome.result(), of, partition.index()) : outcome);
+            turn.add(of, partition, outcome);
             next++;
         }
 
@@ -198,18 +209,6 @@ final class ProduceHandler implements ApiHandler<ProduceRequestData> {
             } else {
                 end();
             }
-        }
-
-        /** An idempotent Sarama producer retries without a pause, and would use up its retries while logs are created. */
-        private Future<AppendOutcome> whenWorthRetrying(AppendOutcome refusal, TopicProduceData of, int index) {
-            if (leading == null && refusal.error() == Errors.NOT_LEADER_OR_FOLLOWER && body.acks() != 0) {
-                ClusterImage now = image.get();
-                TopicView known = now.topic(of.name(), of.topicId());
-                Future<Void> applied =
-                        partitions.becomingLeader(known == null ? null : now.partition(known.id(), index));
-                leading = applied == null ? null : RetryWait.inFull(delays, request, applied);
-            }
-            return leading == null ? Future.succeededFuture(refusal) : leading.map(refusal);
         }
 
         void end() {

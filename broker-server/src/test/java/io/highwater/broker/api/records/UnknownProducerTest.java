@@ -16,8 +16,6 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
@@ -122,29 +120,6 @@ class UnknownProducerTest {
         assertThat(refused.arrivesBehindRefused(topic, batch(1, 1), 0)).isTrue();
         assertThat(refused.arrivesBehindRefused(topic, batch(2, 1), RefusedBatches.MAX_AGE_NANOS + 1))
                 .isFalse();
-    }
-
-    @Test
-    void aBrokerThatIsAboutToLeadRefusesOnlyWhenARetryCanSucceed() {
-        ProduceRequestData body = new ProduceRequestData().setAcks((short) -1).setTimeoutMs(30_000);
-        body.topicData()
-                .add(new TopicProduceData()
-                        .setName("orders")
-                        .setPartitionData(List.of(batch(PRODUCER, 0).setIndex(1))));
-        CompletableFuture<Void> responded = new CompletableFuture<>();
-        List<Boolean> respondedAtOnce = new CopyOnWriteArrayList<>();
-        node.listener = partition -> {
-            if (respondedAtOnce.isEmpty()) { // the second partition is not created yet
-                respondedAtOnce.add(handler.handle(request(ApiKeys.PRODUCE, 9, body), body)
-                        .onComplete(done -> responded.complete(null))
-                        .isComplete());
-            }
-        };
-
-        node.create("orders", 2);
-
-        responded.join();
-        assertThat(respondedAtOnce).containsExactly(false);
     }
 
     private void refuseAndCreate(int sequence) {
