@@ -14,6 +14,7 @@ import io.highwater.broker.limits.queue.ClientTimeSlices;
 import io.highwater.broker.limits.quota.ConnectionQuota;
 import io.highwater.broker.metrics.NetworkMetrics;
 import io.highwater.broker.metrics.watch.ThreadActivity;
+import io.highwater.broker.net.RequestDecoding.Decoded;
 import io.highwater.broker.security.LogText;
 import io.highwater.broker.security.RefusedClientLog;
 import io.highwater.broker.thread.FatalErrors;
@@ -35,6 +36,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.DuplexChannelConfig;
 import io.netty.handler.codec.DecoderException;
+import io.netty.handler.ssl.SslClosedEngineException;
 import io.netty.util.AttributeKey;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
@@ -54,7 +56,8 @@ import org.slf4j.LoggerFactory;
  * The connection of one client: reads requests and writes responses. Hot. Used on its channel's event loop;
  * {@link #onResult} and {@link #onFrameReleased} may be called from any thread.
  *
- * <p>{@link #whyNotRead} decides whether it reads, and {@link ReadPause} has the reasons.
+ * <p>{@link #whyNotRead} decides whether it reads, and {@link ReadPause} has the reasons. {@link NextRequest} has a request
+ * until it begins.
  * If the client sends invalid data or fails the {@link TimeoutChecks}, only its own connection is closed, with one log line.
  */
 final class Connection extends ChannelInboundHandlerAdapter implements FrameGate {
@@ -70,19 +73,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
         OPEN,
         /** A step of the login is running, or has failed. */
         LOGIN,
-        /** A request that has waited begins outside of a read. The next one must not begin inside it. */
-        RESUMING,
         /** The client has ended its output, but may still read the responses to its writes. */
         INPUT_ENDED,
         CLOSED
-    }
-
-    /** A decoded request that has not begun. */
-    private record Decoded(Frame frame, Request request, RequestCost cost, UnansweredBatches.@Nullable Write write) {
-        void drop() {
-            cost.release();
-            frame.release();
-        }
     }
 
     private final RequestRouter router;
@@ -111,16 +104,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
     /** The last decision about reading; null while it reads. */
     private @Nullable ReadPause pause;
 
-    private final RequestDecoding decoding;
+    private final NextRequest next;
     private final EventLoopTimeSlice timeSlice = new EventLoopTimeSlice();
     private final ClientTimeSlices slices;
-
-    /** The last request, from when it has to wait for its client's next time slice until it is decoded. */
-    private @Nullable Frame lateFrame;
-
-    /** The last request, while it waits because of {@link ReadPause#UNANSWERED_BATCHES}. */
-    private @Nullable Decoded heldWrite;
-
     private final UnansweredBatches batches = new UnansweredBatches();
     private final ConnectionQuota quota;
     private final FrameDecoder decoder;
@@ -130,6 +116,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
     private final ResponseWriter writer;
     private @Nullable ChannelHandlerContext context;
     private String clientId = "";
+    private Runnable progressListener = () -> {};
 
     /** A connection that has not sent anything yet. */
     Connection(
@@ -148,7 +135,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
         this.peer = PeerKind.of(client);
         this.responses = new ResponseOrder(network.sockets().pipelinesWrites() ? MAX_IN_FLIGHT : 1);
         this.router = router;
-        this.decoding = new RequestDecoding(this, router.support(), network.longWork());
+        var decoding = new RequestDecoding(this, router.support(), network.longWork());
+        this.next = new NextRequest(this, decoding, slices, batches, clock);
         this.metrics = network.metrics();
         this.software = new ClientSoftware(metrics, client.listener());
         this.memory = new FrameMemory(budget.pool(Pool.FRAMES), metrics, this::retryAdmission);
@@ -172,6 +160,15 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
 
     Client client() {
         return client;
+    }
+
+    Client.Owner owner() {
+        return owner;
+    }
+
+    /** Sets the one listener that runs after each read, and after responses have been written. */
+    void onProgress(Runnable listener) {
+        progressListener = listener;
     }
 
     @Override
@@ -204,7 +201,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
             move(Phase.OPEN, Phase.LOGIN);
         } else {
             move(Phase.LOGIN, Phase.OPEN);
-            decoder.resume();
+            next.resume();
         }
     }
 
@@ -239,7 +236,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
         return pause == null;
     }
 
-    /** Why the next frame must wait, or null if it has its memory now. Each reason resumes the decoder when it ends. */
+    /** Why the next frame must wait, or null if it has its memory now. Each reason calls {@link NextRequest#resume} when it ends. */
     private @Nullable ReadPause whyNotRead(int frameBytes, boolean isWhole, int apiKey) {
         if (phase == Phase.CLOSED) {
             return ReadPause.ENDED;
@@ -266,12 +263,12 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
         if (!responses.mayBegin(apiKey, clock)) {
             return ReadPause.EARLIER_REQUESTS;
         }
-        ReadPause ofLastRequest = whyNotReadAtAll();
-        if (ofLastRequest != null) {
-            return ofLastRequest;
+        ReadPause ofNextRequest = next.whyNotAdmit();
+        if (ofNextRequest != null) {
+            return ofNextRequest;
         }
-        if (decoding.isBusy()) {
-            return ReadPause.DECODING;
+        if (recordsInUse.mustWait()) {
+            return ReadPause.UNSTORED_WRITE;
         }
         if (takesMemory && !batches.isEmpty() && !memory.isPlentiful()) {
             return ReadPause.SCARCE_MEMORY;
@@ -279,24 +276,16 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
         if (!context().channel().isWritable()) {
             return ReadPause.UNREAD_RESPONSES;
         }
-        if (!quota.mayContinue(context().executor(), decoder::resume)) {
+        if (!quota.mayContinue(context().executor(), next::resume)) {
             return ReadPause.QUOTA;
         }
-        return timeSlice.mayContinue(context().executor(), decoder::resume) ? null : ReadPause.TIME_SLICE;
+        return timeSlice.mayContinue(context().executor(), next::resume) ? null : ReadPause.TIME_SLICE;
     }
 
     /** The reasons that hold even without a next frame, because the end of the stream would drop the last request. */
     private @Nullable ReadPause whyNotReadAtAll() {
-        if (heldWrite != null) {
-            return ReadPause.UNANSWERED_BATCHES;
-        }
-        if (decoding.hasWrite() || recordsInUse.mustWait()) {
-            return ReadPause.UNSTORED_WRITE;
-        }
-        if (lateFrame != null) {
-            return ReadPause.TIME_SLICE;
-        }
-        return phase == Phase.RESUMING ? ReadPause.DECODING : null;
+        ReadPause ofNextRequest = next.whyNotRead();
+        return ofNextRequest == null && recordsInUse.mustWait() ? ReadPause.UNSTORED_WRITE : ofNextRequest;
     }
 
     /** Does nothing in another phase, so that a connection that has ended meanwhile stays so. */
@@ -326,7 +315,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
 
     /** Any thread. */
     private void retryAdmission() {
-        onLoop(decoder::resume);
+        onLoop(next::resume);
     }
 
     @Override
@@ -337,46 +326,21 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
         writer.onRead();
         timeouts.onRequest(nowNanos);
         timeSlice.begin(nowNanos);
-        if (slices.hasTime(owner)) {
-            decode(frame, nowNanos);
-        } else {
-            lateFrame = frame;
-            slices.await(owner, this::decodeLate);
-        }
+        next.onFrame(frame, nowNanos);
     }
 
-    private void decodeLate() {
-        Frame frame = lateFrame;
-        if (frame != null) {
-            lateFrame = null;
-            beforeNextRequest(() -> decode(frame, clock.nanos()));
-        }
-    }
-
-    /** Goes on with a request that has waited. A failure ends only this connection, as it does during a read. */
-    void beforeNextRequest(Runnable step) {
-        move(Phase.OPEN, Phase.RESUMING);
-        try {
-            step.run();
-        } catch (RuntimeException | Error e) {
-            exceptionCaught(context(), e);
-        }
-        move(Phase.RESUMING, Phase.OPEN);
-        decoder.resume();
-    }
-
-    private void decode(Frame frame, long nowNanos) {
-        if (isClosed()) {
-            frame.release();
-        } else {
-            var cost = new RequestCost(costs, maxCostBytes, owner, peer.seemsNode(frame.apiKey()), responses.size());
-            decoding.decode(frame, cost, nowNanos);
-            slices.charge(owner, clock.nanos() - nowNanos);
-        }
+    /** Counts the memory for what a frame becomes. */
+    RequestCost costOf(Frame frame) {
+        return new RequestCost(costs, maxCostBytes, owner, peer.seemsNode(frame.apiKey()), responses.size());
     }
 
     boolean isClosed() {
         return phase == Phase.CLOSED;
+    }
+
+    /** False as soon as the socket is closed, which {@link #isClosed} shows only later. */
+    boolean isActive() {
+        return context().channel().isActive();
     }
 
     /** A frame is no valid request. */
@@ -384,24 +348,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
         close(context(), ClientRefusals.causeOf(cause), cause.getMessage());
     }
 
-    /** A frame is decoded, and there is room for it. */
-    void take(Frame frame, Request request, RequestCost cost, long nowNanos) {
-        Decoded next = new Decoded(frame, request, cost, UnansweredBatches.Write.of(request.body()));
-        if (isClosed()) {
-            next.drop();
-        } else if (countBatches(next)) {
-            begin(next, nowNanos);
-        } else {
-            heldWrite = next;
-        }
-    }
-
-    private boolean countBatches(Decoded next) {
-        return next.write == null || batches.tryAdd(next.write);
-    }
-
-    private void begin(Decoded next, long nowNanos) {
-        Request request = next.request;
+    /** A request has nothing more to wait for. */
+    void begin(Decoded decoded, long nowNanos) {
+        Request request = decoded.request();
         int sizeBytes = request.sizeBytes();
         clientId = ClientSoftware.kept(request.header().clientId());
         metrics.received(request.api(), request.header().requestApiVersion(), request.body(), sizeBytes);
@@ -415,11 +364,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
             }
         }
         InFlightRequest inFlight = new InFlightRequest(
-                this, request, next.cost, nowNanos, request.refersToFrame() ? next.frame : null, next.write);
+                this, request, decoded.cost(), nowNanos, request.refersToFrame() ? decoded.frame() : null, decoded.write());
         if (!request.refersToFrame()) {
-            next.frame.release();
+            decoded.frame().release();
         }
-        route(inFlight, next.cost);
+        route(inFlight, decoded.cost());
         if (request.api() == ApiKeys.PRODUCE) {
             recordsInUse.add(inFlight);
             if (context().channel().config() instanceof DuplexChannelConfig socket) {
@@ -476,6 +425,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
         }
         timeSlice.end();
         writer.onReadComplete(ctx);
+        progressListener.run();
     }
 
     // ---- responses
@@ -541,18 +491,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
     }
 
     private void afterResponses() {
-        Decoded held = heldWrite;
         if (phase == Phase.INPUT_ENDED) {
             closeUnlessWriting();
-        } else if (held == null) {
-            decoder.resume();
-        } else if (context().channel().isActive() && countBatches(held)) {
-            heldWrite = null;
-            beforeNextRequest(() -> {
-                long nowNanos = clock.nanos();
-                begin(held, nowNanos);
-                slices.charge(owner, clock.nanos() - nowNanos);
-            });
+        } else {
+            next.onResponses();
+            progressListener.run();
         }
     }
 
@@ -586,6 +529,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
         }
     }
 
+    /** Whether each request that has arrived has its response. */
+    boolean hasAnsweredAll() {
+        return responses.size() == 0 && !decoder.isWaiting() && next.whyNotAdmit() == null;
+    }
+
     /** Whether no further request begins until a response has been sent. */
     boolean mustRespondFirst() {
         return responses.size() > 0 && !responses.hasWrite();
@@ -598,7 +546,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
     boolean mayBeIdle() {
         return quota.isPaused()
                 || phase == Phase.INPUT_ENDED
-                || (responses.size() == 0 ? !decoder.isWaiting() && !decoding.isBusy() : decoder.isWaiting());
+                || (responses.size() == 0 ? hasAnsweredAll() : decoder.isWaiting());
     }
 
     void closeIdle(ChannelHandlerContext ctx) {
@@ -642,6 +590,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
         ChannelFuture unused = ctx.close();
     }
 
+    /** A step of a request has failed outside of a read. */
+    void onFailure(Throwable thrown) {
+        exceptionCaught(context(), thrown);
+    }
+
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable thrown) {
         FatalErrors.check(thrown);
@@ -649,6 +602,10 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
         Throwable cause = thrown instanceof DecoderException && thrown.getCause() != null ? thrown.getCause() : thrown;
         if (cause instanceof FrameException invalid) {
             close(ctx, ClientRefusals.causeOf(invalid), cause.getMessage());
+        } else if (cause instanceof SslClosedEngineException) {
+            // The client has ended TLS in order, so no more responses can be sent.
+            cleanUp();
+            ChannelFuture unused = ctx.close();
         } else if (cause instanceof SSLException) {
             close(ctx, RefusalCause.TLS_FAILED, cause.getMessage());
         } else if (cause instanceof IOException && !isClosed()) {
@@ -677,13 +634,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
 
     private void cleanUp() {
         phase = Phase.CLOSED;
-        if (heldWrite != null) {
-            heldWrite.drop();
-            heldWrite = null;
-        }
+        next.close();
         unread.cleanUp();
         responses.cleanUp();
-        decoding.cleanUp();
         timeouts.end();
     }
 

@@ -315,7 +315,7 @@ public final class Listener {
         } else {
             channel.config().setRecvByteBufAllocator(reads);
             pipeline.addBefore(vertxHandler, "tls", tls);
-            TlsClosing.install(pipeline, tls, connection.decoder());
+            TlsClosing.install(pipeline, tls, connection);
             pipeline.addBefore(vertxHandler, "window", new EncryptionWindow());
         }
         pipeline.addBefore(vertxHandler, "frames", connection.decoder());

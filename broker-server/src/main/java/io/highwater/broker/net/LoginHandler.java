@@ -24,6 +24,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.NotSslRecordException;
+import io.netty.handler.ssl.SslClosedEngineException;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.io.IOException;
@@ -353,7 +354,8 @@ final class LoginHandler extends ChannelInboundHandlerAdapter {
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable thrown) {
         Throwable cause = thrown instanceof DecoderException && thrown.getCause() != null ? thrown.getCause() : thrown;
-        boolean hasDisconnected = cause instanceof IOException && !(cause instanceof SSLException);
+        boolean hasDisconnected = cause instanceof SslClosedEngineException
+                || (cause instanceof IOException && !(cause instanceof SSLException));
         if ((isLoggedIn && !isRepeated) || hasDisconnected) {
             ctx.fireExceptionCaught(thrown);
         } else if (cause instanceof FrameException invalid) {

@@ -5,12 +5,15 @@ import io.highwater.wire.api.ApiSupport;
 import io.highwater.wire.frame.FrameException;
 import io.highwater.wire.frame.Request;
 import io.highwater.wire.frame.RequestReader;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes the requests of one connection, each when there is room for what it becomes. A worker does it for large ones,
- * because their many fields can take milliseconds. Used on the event loop of the connection. Hot.
+ * Tries to decode a request of one connection, within the room that there is for what it becomes. A worker does it for
+ * large ones, because their many fields can take milliseconds. {@link NextRequest} acts on the outcome. Used on the event
+ * loop of the connection. Hot.
  */
 final class RequestDecoding {
     /** Larger requests go to a worker at once. Except Produce requests, whose records are not decoded. */
@@ -20,17 +23,39 @@ final class RequestDecoding {
     private final RequestReader reader;
     private final LongWork workers;
 
-    /** The request that a worker decodes, or that waits for room. */
-    private @Nullable Undecoded unfinished;
+    record Undecoded(Frame frame, RequestCost cost, long arrivalNanos, boolean isWrite) {
+        static Undecoded of(Frame frame, RequestCost cost, long arrivalNanos) {
+            boolean isWrite = frame.apiKey() == ApiKeys.PRODUCE.id;
+            if (frame.bytes().readableBytes() > MAX_ON_LOOP_BYTES && !isWrite) {
+                cost.leaveLoop();
+            }
+            return new Undecoded(frame, cost, arrivalNanos, isWrite);
+        }
 
-    private boolean waitsForRoom;
-    private boolean isWrite;
-
-    private record Undecoded(Frame frame, RequestCost cost, long arrivalNanos) {
         void drop() {
             cost.release();
             frame.release();
         }
+    }
+
+    sealed interface Outcome {}
+
+    /** The request has its room, and may begin. */
+    record Decoded(Frame frame, Request request, RequestCost cost, UnansweredBatches.@Nullable Write write)
+            implements Outcome {
+        void drop() {
+            cost.release();
+            frame.release();
+        }
+    }
+
+    /** The frame is no valid request. */
+    record Invalid(FrameException cause) implements Outcome {}
+
+    enum Unfinished implements Outcome {
+        NEEDS_WORKER,
+        NEEDS_ROOM,
+        CLIENT_HAS_LEFT
     }
 
     RequestDecoding(Connection connection, ApiSupport support, LongWork workers) {
@@ -39,103 +64,47 @@ final class RequestDecoding {
         this.workers = workers;
     }
 
-    /** Whether the last request is not decoded yet. Until then, no other request is accepted. */
-    boolean isBusy() {
-        return unfinished != null;
-    }
-
-    /** Whether that request is a write. */
-    boolean hasWrite() {
-        return unfinished != null && isWrite;
-    }
-
-    /** Passes the request to {@link Connection#take}, now or later. */
-    void decode(Frame frame, RequestCost cost, long arrivalNanos) {
-        isWrite = frame.apiKey() == ApiKeys.PRODUCE.id;
-        if (frame.bytes().readableBytes() > MAX_ON_LOOP_BYTES && !isWrite) {
-            cost.leaveLoop();
-        }
-        attempt(new Undecoded(frame, cost, arrivalNanos));
-    }
-
-    private void attempt(Undecoded next) {
-        if (next.cost.isOnLoop()) {
-            try {
-                onDecoded(next, reader.read(next.frame.bytes(), next.cost));
-            } catch (FrameException e) {
-                onFailed(next, e);
-            }
-        } else {
-            unfinished = next;
-            workers.run(connection.lineOf(next.frame.apiKey()), () -> attemptOnWorker(next));
-        }
-    }
-
-    private void attemptOnWorker(Undecoded next) {
-        Runnable result;
+    Outcome decode(Undecoded next) {
         try {
-            if (connection.client().closed().isComplete()) {
-                result = next::drop;
-            } else {
-                Request request = reader.read(next.frame.bytes(), next.cost);
-                result = () -> onDecoded(next, request);
-            }
+            return onRead(next, reader.read(next.frame.bytes(), next.cost));
         } catch (FrameException e) {
-            result = () -> onFailed(next, e);
-        }
-        Runnable onLoop = result;
-        if (!connection.onLoop(() -> goOn(onLoop))) {
-            next.drop();
+            return onFailed(next, e);
         }
     }
 
-    /** Runs the next step of the unfinished request, which may leave it unfinished again. */
-    private void goOn(Runnable step) {
-        unfinished = null;
-        connection.beforeNextRequest(step);
-    }
-
-    private void onDecoded(Undecoded next, Request request) {
-        if (next.cost.settle(request.costBytes(), connection.isOfNode(request))) {
-            connection.take(next.frame, request, next.cost, next.arrivalNanos);
-        } else {
-            awaitRoom(next);
-        }
-    }
-
-    private void onFailed(Undecoded next, FrameException cause) {
-        if (next.cost.needsWorker()) {
-            next.cost.leaveLoop();
-            attempt(next);
-        } else if (next.cost.lacksRoom()) {
-            awaitRoom(next);
-        } else {
-            next.drop();
-            connection.refuse(cause);
-        }
-    }
-
-    private void awaitRoom(Undecoded next) {
-        unfinished = next;
-        waitsForRoom = true;
-        next.cost.awaitRoom(() -> connection.onLoop(() -> {
-            if (waitsForRoom) {
-                waitsForRoom = false;
-                goOn(() -> attempt(next));
+    /** @param then runs on the event loop, where the outcome is settled. If that loop has ended, the request is dropped */
+    void decodeOnWorker(Undecoded next, Consumer<Supplier<Outcome>> then) {
+        workers.run(connection.lineOf(next.frame.apiKey()), () -> {
+            Supplier<Outcome> outcome = read(next);
+            if (!connection.onLoop(() -> then.accept(outcome))) {
+                next.drop();
             }
-        }));
-        if (connection.isClosed()) {
-            cleanUp();
+        });
+    }
+
+    /** On a worker. */
+    private Supplier<Outcome> read(Undecoded next) {
+        if (connection.client().closed().isComplete()) {
+            return () -> Unfinished.CLIENT_HAS_LEFT;
+        }
+        try {
+            Request request = reader.read(next.frame.bytes(), next.cost);
+            return () -> onRead(next, request);
+        } catch (FrameException e) {
+            return () -> onFailed(next, e);
         }
     }
 
-    /** The connection has ended. */
-    void cleanUp() {
-        Undecoded left = unfinished;
-        if (waitsForRoom && left != null) {
-            waitsForRoom = false;
-            unfinished = null;
-            left.drop();
+    private Outcome onRead(Undecoded next, Request request) {
+        return next.cost.settle(request.costBytes(), connection.isOfNode(request))
+                ? new Decoded(next.frame, request, next.cost, UnansweredBatches.Write.of(request.body()))
+                : Unfinished.NEEDS_ROOM;
+    }
+
+    private static Outcome onFailed(Undecoded next, FrameException cause) {
+        if (next.cost.needsWorker()) {
+            return Unfinished.NEEDS_WORKER;
         }
+        return next.cost.lacksRoom() ? Unfinished.NEEDS_ROOM : new Invalid(cause);
     }
 }

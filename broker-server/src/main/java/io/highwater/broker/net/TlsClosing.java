@@ -13,9 +13,13 @@ import javax.net.ssl.SSLEngine;
 final class TlsClosing {
     private TlsClosing() {}
 
-    /** Adds a handler on each side of the TLS handler, which must be in the pipeline. */
-    static void install(ChannelPipeline pipeline, SslHandler tls, FrameDecoder decoder) {
+    /** Adds handlers on each side of the TLS handler, which must be in the pipeline. */
+    static void install(ChannelPipeline pipeline, SslHandler tls, Connection connection) {
         String name = pipeline.context(tls).name();
+        FrameDecoder decoder = connection.decoder();
+        var closeNotify = new HeldCloseNotify(decoder, connection::hasAnsweredAll);
+        connection.onProgress(closeNotify::onProgress);
+        pipeline.addBefore(name, "close_notify", closeNotify);
         pipeline.addBefore(name, "closed by client", new ByClient(tls.engine(), decoder));
         pipeline.addAfter(name, "closed by broker", new ByBroker());
     }

@@ -117,10 +117,10 @@ class TlsListenerTest {
 
     private SSLSocket socket(@Nullable TestCertificate of, String host) throws IOException, GeneralSecurityException {
         Socket plain = new Socket(InetAddress.getLoopbackAddress(), network.port);
-        return (SSLSocket) context(of).getSocketFactory().createSocket(plain, host, network.port, true);
+        return (SSLSocket) context(certificates, of).getSocketFactory().createSocket(plain, host, network.port, true);
     }
 
-    private static SSLContext context(@Nullable TestCertificate own) throws IOException, GeneralSecurityException {
+    static SSLContext context(TestCertificates certificates, @Nullable TestCertificate own) throws IOException, GeneralSecurityException {
         TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
         KeyStore authorities = KeyStore.getInstance("PKCS12");
         authorities.load(null, null);
@@ -392,7 +392,7 @@ class TlsListenerTest {
     void bytesThatAreNotEncryptedCloseTheConnection() throws Exception {
         Socket plain = new Socket(InetAddress.getLoopbackAddress(), network.port);
         SSLSocket socket =
-                (SSLSocket) context(alice).getSocketFactory().createSocket(plain, "localhost", network.port, true);
+                (SSLSocket) context(certificates, alice).getSocketFactory().createSocket(plain, "localhost", network.port, true);
         WireClient client = network.add(new WireClient(socket));
         assertThat(principal(client)).isNotNull();
 
