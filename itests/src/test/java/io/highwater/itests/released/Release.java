@@ -43,6 +43,11 @@ record Release(String name) {
         return all().stream().filter(release -> release.has(PowerLoss.DATA)).toList();
     }
 
+    /** Those from 0.8 on. */
+    static List<Release> withSeveralDirectories() throws IOException {
+        return all().stream().filter(release -> release.has(SeveralDirectories.FIRST)).toList();
+    }
+
     boolean has(String file) {
         return Files.exists(file(file));
     }

@@ -63,6 +63,13 @@ class ReleaseRecorder {
         Files.write(release.file(KitRoutes.FILE), KitRoutes.of(build, directory));
     }
 
+    @Test
+    void recordSeveralDirectories() throws Exception {
+        Release release = new Release(home().getFileName().toString());
+        Files.createDirectories(release.file(""));
+        SeveralDirectories.record(Build.at(home()), release, directory);
+    }
+
     private static Path home() throws IOException {
         return Path.of(Objects.requireNonNull(
                         System.getProperty("highwater.release"), "-Dhighwater.release must name a built checkout"))
