@@ -92,7 +92,7 @@ final class Terminal implements AutoCloseable {
     /** Any command that fails ends the script. */
     Job start(Path directory, String script) throws IOException {
         Path output = Files.createTempFile(home, "output", ".txt");
-        ProcessBuilder builder = new ProcessBuilder("bash", "-eo", "pipefail", "-c", script)
+        ProcessBuilder builder = new ProcessBuilder("bash", "-eo", "pipefail", "-c", withToolScripts(script))
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile());
@@ -118,6 +118,11 @@ final class Terminal implements AutoCloseable {
         process.getOutputStream().close();
         started.add(process);
         return new Job(process, output);
+    }
+
+    /** Kafka's tools are not on this build's class path, so {@code highwater kafka-topics} runs Kafka's own script. */
+    private static String withToolScripts(String script) {
+        return script.replaceAll("(?:bin/)?highwater (kafka-[a-z-]+)(?:\\.sh)?", "$1.sh");
     }
 
     /** Returns what it has printed. */
