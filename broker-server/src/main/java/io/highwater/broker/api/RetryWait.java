@@ -11,7 +11,6 @@ import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.ElectLeadersRequestData;
-import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.UpdateFeaturesRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -128,7 +127,6 @@ public final class RetryWait {
 
     private static int timeoutMs(ApiMessage body) {
         return switch (ApiKeys.forId(body.apiKey())) {
-            case PRODUCE -> ((ProduceRequestData) body).timeoutMs();
             case CREATE_TOPICS -> ((CreateTopicsRequestData) body).timeoutMs();
             case CREATE_PARTITIONS -> ((CreatePartitionsRequestData) body).timeoutMs();
             case DELETE_TOPICS -> ((DeleteTopicsRequestData) body).timeoutMs();

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a client's close_notify from the TLS handler until the requests before it are answered. In TLS 1.3 it ends only
- * the client's output, but Netty's native engine then encrypts no more responses.
+ * the client's output, but Netty's native engine then encrypts no more responses. The rest of a response that
+ * still waits in the {@link EncryptionWindow} is lost all the same; those to writes are small.
  *
  * <p>The alert is encrypted, so it is recognized by its size, as the last record of a read. A record of that size that
  * continues a request is passed on at once. Used on the event loop of the connection. Hot.

@@ -134,15 +134,17 @@ final class PartitionMap {
     PartitionView becomingLeader(String name, Uuid id, int index) {
         ClusterImage now = image.get();
         Slot slot = current(ClusterImage.isByName(id) ? byName.get(name) : byId.get(id), index, now);
-        Partition partition = slot == null ? null : slot.lookup().partition();
-        RoleView role = partition == null ? null : partition.role();
-        if (slot != null && (role == null || role.leading())) {
-            return null;
+        int knownEpoch = -1;
+        if (slot != null) {
+            Partition partition = slot.lookup().partition();
+            RoleView role = partition == null ? null : partition.role();
+            if (role == null || role.leading()) {
+                return null;
+            }
+            knownEpoch = role.leaderEpoch();
         }
         PartitionView view = now.partition(name, id, index);
-        return view != null && view.leader() == nodeId && (role == null || role.leaderEpoch() < view.leaderEpoch())
-                ? view
-                : null;
+        return view != null && view.leader() == nodeId && knownEpoch < view.leaderEpoch() ? view : null;
     }
 
     private @Nullable Slot current(@Nullable Topic topic, int index, ClusterImage now) {

@@ -48,11 +48,7 @@ public final class SteppedDelays implements Delays {
     /** A request of the newest version that arrives now. */
     public ApiRequest request(ApiMessage body) {
         ApiKeys api = ApiKeys.forId(body.apiKey());
-        return arriving(Requests.request(api, api.latestVersion(), body));
-    }
-
-    /** The same request, arriving now. */
-    public ApiRequest arriving(ApiRequest early) {
-        return new ApiRequest(early.api(), early.header(), early.body(), 0, early.client(), nowNanos(), () -> {});
+        ApiRequest early = Requests.request(api, api.latestVersion(), body);
+        return new ApiRequest(api, early.header(), body, 0, early.client(), nowNanos(), () -> {});
     }
 }

@@ -1,12 +1,12 @@
 package io.highwater.broker.api.records;
 
-import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.api.Delays;
 import io.highwater.broker.replicas.Partitions;
 import io.highwater.controlplane.PartitionView;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayDeque;
+import java.util.Objects;
 import java.util.Queue;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
@@ -30,10 +30,12 @@ final class LeadershipWait {
     private final Delays delays;
 
     /**
-     * A partition for which a write has waited in vain. No write waits until it has its role: the batches behind the
-     * refused one would overtake it, and each would hold up the other partitions of its connection again.
+     * The last wait that was in vain. Until its partition has its role, no write with such a limit or a lower one waits:
+     * the batches behind the refused one would overtake it, and each would hold up its connection again.
      */
-    private volatile @Nullable PartitionView overdue;
+    private volatile @Nullable Overdue overdue;
+
+    private record Overdue(PartitionView partition, long limitMs) {}
 
     LeadershipWait(Partitions partitions, Delays delays) {
         this.partitions = partitions;
@@ -41,7 +43,7 @@ final class LeadershipWait {
     }
 
     /** Completes when the request may be appended or refused. Never fails. */
-    Future<Void> of(ApiRequest request, ProduceRequestData body, ProduceAccess access) {
+    Future<Void> of(ProduceRequestData body, ProduceAccess access) {
         Queue<PartitionView> awaited = null;
         for (TopicProduceData topic : body.topicData()) {
             for (PartitionProduceData sent : topic.partitionData()) {
@@ -56,29 +58,38 @@ final class LeadershipWait {
             return Future.succeededFuture();
         }
         Promise<Void> done = Promise.promise();
-        poll(awaited, request.arrivalNanos(), Math.min(MAX_MS, body.timeoutMs() / 2), 0, done);
+        poll(awaited, delays.nowNanos(), Math.min(MAX_MS, body.timeoutMs() / 2), 0, done);
         return done.future();
     }
 
-    private void poll(Queue<PartitionView> awaited, long arrivalNanos, long limitMs, int polls, Promise<Void> done) {
-        while (!awaited.isEmpty() && !isStillAwaited(awaited.peek())) {
+    private void poll(Queue<PartitionView> awaited, long startNanos, long limitMs, int polls, Promise<Void> done) {
+        while (!awaited.isEmpty() && newest(awaited.element()) == null) {
             awaited.remove();
         }
-        long leftMs = limitMs - delays.msSince(arrivalNanos);
-        if (awaited.isEmpty() || isStillAwaited(overdue)) {
+        long leftMs = limitMs - delays.msSince(startNanos);
+        if (awaited.isEmpty() || isInVain(limitMs)) {
             done.complete();
         } else if (leftMs <= 0) {
-            overdue = awaited.peek();
+            overdue = new Overdue(Objects.requireNonNullElse(newest(awaited.element()), awaited.element()), limitMs);
             done.complete();
         } else {
             delays.after(
                     Math.min(leftMs, BACKOFF.backoff(polls)),
-                    () -> poll(awaited, arrivalNanos, limitMs, polls + 1, done));
+                    () -> poll(awaited, startNanos, limitMs, polls + 1, done));
         }
     }
 
-    private boolean isStillAwaited(@Nullable PartitionView view) {
-        PartitionView now = view == null ? null : partitions.becomingLeader(view.topic(), view.topicId(), view.index());
-        return view != null && now != null && now.leaderEpoch() == view.leaderEpoch();
+    private boolean isInVain(long limitMs) {
+        Overdue last = overdue;
+        if (last == null || limitMs > last.limitMs) {
+            return false;
+        }
+        PartitionView now = newest(last.partition);
+        return now != null && now.leaderEpoch() == last.partition.leaderEpoch();
+    }
+
+    /** Null if there is nothing to wait for any more. */
+    private @Nullable PartitionView newest(PartitionView view) {
+        return partitions.becomingLeader(view.topic(), view.topicId(), view.index());
     }
 }

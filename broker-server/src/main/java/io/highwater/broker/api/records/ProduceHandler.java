@@ -142,7 +142,7 @@ final class ProduceHandler implements ApiHandler<ProduceRequestData> {
 
         /** Completes when the first batch may be appended. */
         Future<Void> prepare() {
-            Future<Void> leading = leadership.of(request, body, access);
+            Future<Void> leading = leadership.of(body, access);
             if (!ProducedBatch.isTransactional(body)) {
                 return leading;
             }

@@ -132,6 +132,31 @@ class WritesAheadOfRolesTest {
                 .isTrue();
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1_000})
+    void aProducerWithAShortTimeoutEndsNoOtherWait(int timeoutMs) {
+        TopicView topic = leadOnlyInMetadata(Change.CREATED);
+        Future<ApiMessage> patient = send(topic, BY_ID, -1, TIMEOUT_MS, batch(Producer.PLAIN));
+
+        delays.msUntil(send(topic, BY_ID, -1, timeoutMs, batch(Producer.PLAIN)));
+        delays.advance(100);
+        applyAgain.run();
+
+        assertThat(error(patient)).isEqualTo(Errors.NONE);
+    }
+
+    @Test
+    void theWaitOutlastsANewLeaderEpochOfThisBroker() {
+        TopicView topic = leadOnlyInMetadata(Change.CREATED);
+        Future<ApiMessage> response = send(topic, BY_ID, -1, TIMEOUT_MS, batch(Producer.PLAIN));
+
+        node.change(view(topic, 1, TestNode.ID, List.of(TestNode.ID)));
+        delays.advance(100);
+        applyAgain.run();
+
+        assertThat(error(response)).isEqualTo(Errors.NONE);
+    }
+
     @Test
     void aLaterLeadershipIsAwaitedAlthoughAnEarlierOneCameTooLate() {
         TopicView topic = leadOnlyInMetadata(Change.CREATED);
@@ -228,7 +253,7 @@ class WritesAheadOfRolesTest {
                 ? new TopicProduceData().setTopicId(topic.id())
                 : new TopicProduceData().setName(topic.name());
         body.topicData().add(named.setPartitionData(List.of(new PartitionProduceData().setRecords(batch))));
-        return handler.handle(delays.arriving(request(ApiKeys.PRODUCE, version, body)), body);
+        return handler.handle(request(ApiKeys.PRODUCE, version, body), body);
     }
 
     /** Lets the waiting write see what has changed. With acks=0, no response means that the batch is stored. */
