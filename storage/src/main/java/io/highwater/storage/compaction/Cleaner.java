@@ -156,8 +156,7 @@ public final class Cleaner {
 
     private boolean putAll(RecordBatch batch, OffsetMap newest) {
         requireReadable(batch);
-        int mostBytes = logSettings.messages().maxDecompressedBytes();
-        try (CloseableIterator<Record> records = batch.streamingIterator(decompression, mostBytes)) {
+        try (CloseableIterator<Record> records = batch.streamingIterator(decompression)) {
             while (records.hasNext()) {
                 Record record = records.next();
                 if (record.hasKey()
@@ -257,11 +256,7 @@ public final class Cleaner {
         for (MemoryRecords batches = read(source, position); batches != null; batches = read(source, position)) {
             batches.batches().forEach(RecordBatch::ensureValid); // a rewritten batch gets a new checksum
             batches.batches().forEach(this::requireReadable);
-            FilterResult result = batches.filterTo(
-                    retention,
-                    output.clear(),
-                    decompression,
-                    logSettings.messages().maxDecompressedBytes());
+            FilterResult result = batches.filterTo(retention, output.clear(), decompression, Integer.MAX_VALUE);
             position += result.bytesRead();
             readBytes += result.bytesRead();
             ByteBuffer kept = result.outputBuffer().flip();

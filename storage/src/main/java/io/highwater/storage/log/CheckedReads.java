@@ -97,9 +97,8 @@ final class CheckedReads {
     @Nullable
     TimestampedOffset find(SegmentLease segment, long timestampMs, long startOffset) throws IOException {
         List<TimestampedOffset> found = new ArrayList<>();
-        int maxRecordBytes = state.settings.messages().maxDecompressedBytes();
         SegmentBatches.anyGoodMatch(state.checks.walk(segment), startOffset, Long.MAX_VALUE, batch -> {
-            TimestampedOffset first = TimestampedOffset.firstIn(batch, timestampMs, startOffset, maxRecordBytes);
+            TimestampedOffset first = TimestampedOffset.firstIn(batch, timestampMs, startOffset);
             return first != null && found.add(first);
         });
         return found.isEmpty() ? null : found.get(0);

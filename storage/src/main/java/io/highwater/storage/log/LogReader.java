@@ -183,8 +183,7 @@ final class LogReader {
             }
             try {
                 long wantedMs = largest == null ? 0 : largest.timestampMs();
-                TimestampedOffset found =
-                        segment.maxTimestampMs() < wantedMs ? null : segment.findLargestTimestamp(maxRecordBytes());
+                TimestampedOffset found = segment.maxTimestampMs() < wantedMs ? null : segment.findLargestTimestamp();
                 largest = found != null && found.timestampMs() >= wantedMs ? found : largest;
             } catch (CorruptRecordException e) {
                 throw checked.failed(view, segment, start, e);
@@ -220,17 +219,13 @@ final class LogReader {
             return checked.find(segment, timestampMs, start);
         }
         checked.checkSearchable(segment);
-        return segment.maxTimestampMs() >= timestampMs ? segment.find(timestampMs, start, maxRecordBytes()) : null;
+        return segment.maxTimestampMs() >= timestampMs ? segment.find(timestampMs, start) : null;
     }
 
     /** See {@link SharedLog#isHot}. */
     boolean isHot(long fetchOffset) {
         SegmentCondition active = state.segments.activeCondition();
         return active.isHotFrom(fetchOffset) && !state.hasWrongIndex(active.baseOffset());
-    }
-
-    private int maxRecordBytes() {
-        return state.settings.messages().maxDecompressedBytes();
     }
 
     private void checkUsable() {

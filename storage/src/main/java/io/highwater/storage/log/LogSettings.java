@@ -79,7 +79,8 @@ public record LogSettings(
      * Limits and format of batches.
      *
      * @param maxBytes largest batch in bytes, both as sent and as stored
-     * @param maxDecompressedBytes largest single record of a compressed batch, after decompression
+     * @param maxDecompressedBytes largest single record of a compressed batch, after decompression. Only for writes:
+     *     a reader could not tell a stored record above a lowered limit from a corrupt one
      * @param compression codec in which batches are stored; null keeps the producer's
      * @param timestampType the producer's time or the broker's
      * @param timestampBeforeMaxMs how far in the past a record may be

@@ -157,13 +157,13 @@ public final class SegmentLease implements AutoCloseable {
     }
 
     /** The first record from {@code startOffset} on with this timestamp or a later one; null if there is none. */
-    public @Nullable TimestampedOffset find(long timestampMs, long startOffset, int maxRecordBytes) throws IOException {
-        return handles().find(() -> segment.timestamps().find(timestampMs, startOffset, maxRecordBytes));
+    public @Nullable TimestampedOffset find(long timestampMs, long startOffset) throws IOException {
+        return handles().find(() -> segment.timestamps().find(timestampMs, startOffset));
     }
 
     /** The first record with the largest timestamp of the segment; null if no record has one. */
-    public @Nullable TimestampedOffset findLargestTimestamp(int maxRecordBytes) throws IOException {
-        return handles().find(() -> segment.timestamps().findLargest(maxRecordBytes));
+    public @Nullable TimestampedOffset findLargestTimestamp() throws IOException {
+        return handles().find(() -> segment.timestamps().findLargest());
     }
 
     /** Largest timestamp of the first batch in ms, -1 if there is no batch or it has none. */

@@ -87,16 +87,16 @@ final class SegmentTimestamps {
 
     /** The first record from {@code startOffset} on with this timestamp or a later one. */
     @Nullable
-    TimestampedOffset find(long timestampMs, long startOffset, int maxRecordBytes) throws IOException {
+    TimestampedOffset find(long timestampMs, long startOffset) throws IOException {
         long from = Math.max(indexes.times().floorOffset(timestampMs), startOffset);
-        return search(positions.tail(), from, timestampMs, startOffset, maxRecordBytes);
+        return search(positions.tail(), from, timestampMs, startOffset);
     }
 
     /** The first record with the largest timestamp. */
     @Nullable
-    TimestampedOffset findLargest(int maxRecordBytes) throws IOException {
+    TimestampedOffset findLargest() throws IOException {
         SegmentTail t = withLargest();
-        return t.maxTimestampMs() < 0 ? null : search(t, t.maxTimestampOffset(), t.maxTimestampMs(), 0, maxRecordBytes);
+        return t.maxTimestampMs() < 0 ? null : search(t, t.maxTimestampOffset(), t.maxTimestampMs(), 0);
     }
 
     /** The tail, with the largest timestamp from the time index if no append has set it yet. */
@@ -122,10 +122,10 @@ final class SegmentTimestamps {
                 : t;
     }
 
-    private @Nullable TimestampedOffset search(
-            SegmentTail t, long from, long timestampMs, long startOffset, int maxRecordBytes) throws IOException {
+    private @Nullable TimestampedOffset search(SegmentTail t, long from, long timestampMs, long startOffset)
+            throws IOException {
         try {
-            return scan(t, from, timestampMs, startOffset, maxRecordBytes);
+            return scan(t, from, timestampMs, startOffset);
         } catch (KafkaException e) {
             throw e instanceof CorruptRecordException
                     ? e
@@ -134,15 +134,15 @@ final class SegmentTimestamps {
         }
     }
 
-    private @Nullable TimestampedOffset scan(
-            SegmentTail t, long from, long timestampMs, long startOffset, int maxRecordBytes) throws IOException {
+    private @Nullable TimestampedOffset scan(SegmentTail t, long from, long timestampMs, long startOffset)
+            throws IOException {
         int position = indexes.offsets().floorPosition(from);
         if (position >= t.endPosition()) {
             return null;
         }
         ByteBuffer rest = positions.bytes(t).slice(position, t.endPosition() - position);
         for (MutableRecordBatch batch : BatchIterator.over(MemoryRecords.readableRecords(rest))) {
-            TimestampedOffset found = TimestampedOffset.firstIn(batch, timestampMs, startOffset, maxRecordBytes);
+            TimestampedOffset found = TimestampedOffset.firstIn(batch, timestampMs, startOffset);
             if (found != null) {
                 return found;
             }

@@ -17,15 +17,14 @@ import org.jspecify.annotations.Nullable;
  */
 public record TimestampedOffset(long timestampMs, long offset, int leaderEpoch) {
     /** The first record of a batch from {@code startOffset} on with this timestamp or a later one, or null. */
-    public static @Nullable TimestampedOffset firstIn(
-            RecordBatch batch, long timestampMs, long startOffset, int maxRecordBytes) {
+    public static @Nullable TimestampedOffset firstIn(RecordBatch batch, long timestampMs, long startOffset) {
         if (batch.maxTimestamp() < timestampMs || batch.lastOffset() < startOffset) {
             return null;
         }
         Codecs.requireForRecords(batch);
         try (CloseableIterator<Record> records = batch instanceof MutableRecordBatch inMemory
-                ? inMemory.skipKeyValueIterator(BufferSupplier.NO_CACHING, maxRecordBytes)
-                : batch.streamingIterator(BufferSupplier.NO_CACHING, maxRecordBytes)) {
+                ? inMemory.skipKeyValueIterator(BufferSupplier.NO_CACHING)
+                : batch.streamingIterator(BufferSupplier.NO_CACHING)) {
             while (records.hasNext()) {
                 Record record = records.next();
                 if (record.timestamp() >= timestampMs && record.offset() >= startOffset) {

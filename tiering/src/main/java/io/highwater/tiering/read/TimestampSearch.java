@@ -1,6 +1,5 @@
 package io.highwater.tiering.read;
 
-import io.highwater.storage.codec.Codecs;
 import io.highwater.storage.segment.TimestampedOffset;
 import io.highwater.tiering.access.Activity;
 import io.highwater.tiering.access.RemoteStore;
@@ -10,9 +9,6 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MutableRecordBatch;
-import org.apache.kafka.common.record.internal.Record;
-import org.apache.kafka.common.utils.internals.BufferSupplier;
-import org.apache.kafka.common.utils.internals.CloseableIterator;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageManager.IndexType;
 import org.jspecify.annotations.Nullable;
@@ -48,7 +44,7 @@ record TimestampSearch(RemoteStore store, RangeBuffers buffers, TieredLog log, l
                 ByteBuffer batches = range.slice(startOffset, span.endOffset(), Integer.MAX_VALUE);
                 for (MutableRecordBatch batch :
                         MemoryRecords.readableRecords(batches).batches()) {
-                    TimestampedOffset found = batch.maxTimestamp() >= timestampMs ? within(batch, startOffset) : null;
+                    TimestampedOffset found = TimestampedOffset.firstIn(batch, timestampMs, startOffset);
                     if (found != null) {
                         return found;
                     }
@@ -56,19 +52,6 @@ record TimestampSearch(RemoteStore store, RangeBuffers buffers, TieredLog log, l
                 position = range.endPosition();
             } finally {
                 range.free();
-            }
-        }
-        return null;
-    }
-
-    private @Nullable TimestampedOffset within(MutableRecordBatch batch, long startOffset) {
-        Codecs.requireForRecords(batch);
-        try (CloseableIterator<Record> records = batch.skipKeyValueIterator(BufferSupplier.NO_CACHING)) {
-            while (records.hasNext()) {
-                Record record = records.next();
-                if (record.timestamp() >= timestampMs && record.offset() >= startOffset) {
-                    return new TimestampedOffset(record.timestamp(), record.offset(), batch.partitionLeaderEpoch());
-                }
             }
         }
         return null;
