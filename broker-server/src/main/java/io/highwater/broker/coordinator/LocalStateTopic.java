@@ -1,5 +1,6 @@
 package io.highwater.broker.coordinator;
 
+import io.highwater.broker.coordinator.txn.TransactionLevel;
 import io.highwater.broker.coordinator.txn.TransactionVerifier;
 import io.highwater.broker.limits.memory.HeapBound;
 import io.highwater.broker.partition.AppendOutcome;
@@ -68,22 +69,23 @@ public final class LocalStateTopic implements StateTopic {
 
     @Override
     public CompletableFuture<Long> verifyTransaction(
-            int partition, String transactionalId, long producerId, short producerEpoch, boolean adds) {
+            int partition, String transactionalId, long producerId, short producerEpoch, int apiVersion) {
         Partition hosted;
         try {
             hosted = hosted(partition);
         } catch (ApiException e) {
             return CompletableFuture.failedFuture(e);
         }
-        long guard = hosted.producers().beginVerification(producerId, producerEpoch, 0, adds);
+        TransactionLevel level = TransactionLevel.ofOffsetCommit(apiVersion);
+        long guard = hosted.producers().beginVerification(producerId, producerEpoch, 0, level.adds());
         if (guard == VerificationGuards.NONE) {
             return CompletableFuture.completedFuture(guard);
         }
         TopicPartition asked = hosted.topicPartition();
         return transactions
-                .ask(transactionalId, producerId, producerEpoch, List.of(asked), adds)
+                .ask(transactionalId, producerId, producerEpoch, List.of(asked), level.adds())
                 .map(errors -> {
-                    Errors error = errors.getOrDefault(asked, Errors.NETWORK_EXCEPTION);
+                    Errors error = level.errorOf(asked, errors);
                     if (error != Errors.NONE) {
                         hosted.producers().endVerification(producerId, guard);
                         throw error.exception();

@@ -59,11 +59,11 @@ public interface StateTopic {
      * Asks the coordinator of a transaction whether this partition is in it, or to add it. Fails with Kafka's own
      * exceptions if it is not.
      *
-     * @param adds whether to add it
+     * @param apiVersion of the TxnOffsetCommit request, which decides whether to add it, and which errors the client knows
      * @return the guard to append with
      */
     CompletableFuture<Long> verifyTransaction(
-            int partition, String transactionalId, long producerId, short producerEpoch, boolean adds);
+            int partition, String transactionalId, long producerId, short producerEpoch, int apiVersion);
 
     /**
      * Reads whole batches up to the log end, committed or not: at least one if the log holds any at or after the

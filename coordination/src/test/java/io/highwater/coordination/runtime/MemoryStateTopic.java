@@ -97,7 +97,7 @@ public final class MemoryStateTopic implements StateTopic {
 
     @Override
     public CompletableFuture<Long> verifyTransaction(
-            int partition, String transactionalId, long producerId, short producerEpoch, boolean adds) {
+            int partition, String transactionalId, long producerId, short producerEpoch, int apiVersion) {
         return CompletableFuture.completedFuture(1L);
     }
 

@@ -2,6 +2,7 @@ package io.highwater.broker.api.records;
 
 import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.api.ProducedBatch;
+import io.highwater.broker.coordinator.txn.TransactionLevel;
 import io.highwater.broker.coordinator.txn.TransactionVerifier;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.replicas.Partitions;
@@ -26,9 +27,6 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
  * partition; before, the client has done so.
  */
 final class TransactionCheck {
-    static final int ADDS_FROM = 12;
-    private static final int KNOWS_ABORTABLE_FROM = 11;
-
     private final Partitions partitions;
     private final TransactionVerifier coordinators;
     private final BooleanSupplier verifies;
@@ -69,7 +67,8 @@ final class TransactionCheck {
 
     /** Never fails. */
     Future<Result> check(ApiRequest request, ProduceRequestData body, ProduceAccess access) {
-        boolean adds = request.version() >= ADDS_FROM;
+        TransactionLevel level = TransactionLevel.ofProduce(request.version());
+        boolean adds = level.adds();
         Map<TopicPartition, Long> guards = new HashMap<>();
         Map<TopicPartition, Errors> errors = new HashMap<>();
         Map<TopicPartition, Partition> unknown = new LinkedHashMap<>();
@@ -115,10 +114,7 @@ final class TransactionCheck {
         return coordinators
                 .ask(body.transactionalId(), producerId, producer.epoch(), List.copyOf(unknown.keySet()), adds)
                 .map(answer -> {
-                    unknown.keySet()
-                            .forEach(name -> errors.put(
-                                    name,
-                                    inWordsOf(request.version(), answer.getOrDefault(name, Errors.NETWORK_EXCEPTION))));
+                    unknown.keySet().forEach(name -> errors.put(name, asRetriable(level.errorOf(name, answer), adds)));
                     return new Result(
                             guards,
                             errors,
@@ -129,14 +125,11 @@ final class TransactionCheck {
     }
 
     /** A coordinator that cannot be asked is like a replica that is missing: the client sends its records again. */
-    private static Errors inWordsOf(short version, Errors error) {
+    private static Errors asRetriable(Errors error, boolean adds) {
         return switch (error) {
-            case PRODUCER_FENCED -> Errors.INVALID_PRODUCER_EPOCH;
-            case TRANSACTION_ABORTABLE -> version >= KNOWS_ABORTABLE_FROM ? error : Errors.INVALID_TXN_STATE;
-            case CONCURRENT_TRANSACTIONS -> version >= ADDS_FROM ? error : Errors.NOT_ENOUGH_REPLICAS;
+            case CONCURRENT_TRANSACTIONS -> adds ? error : Errors.NOT_ENOUGH_REPLICAS;
             case NETWORK_EXCEPTION, COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR ->
                 Errors.NOT_ENOUGH_REPLICAS;
-            case CLUSTER_AUTHORIZATION_FAILED -> Errors.INVALID_TXN_STATE;
             default -> error;
         };
     }

@@ -13,7 +13,8 @@ public interface TransactionVerifier {
      * Asks the coordinator about partitions of one transaction. The future never fails.
      *
      * @param adds whether to add them to the transaction
-     * @return the error of each partition; a partition without one was not decided
+     * @return the error of each partition; a partition without one was not decided. Clients get
+     *     {@link TransactionLevel#errorOf} it
      */
     Future<Map<TopicPartition, Errors>> ask(
             String transactionalId,

@@ -24,7 +24,7 @@ public final class OneStatePartition implements StateTopic {
 
     @Override
     public CompletableFuture<Long> verifyTransaction(
-            int partition, String transactionalId, long producerId, short producerEpoch, boolean adds) {
+            int partition, String transactionalId, long producerId, short producerEpoch, int apiVersion) {
         return CompletableFuture.completedFuture(1L);
     }
 
