@@ -27,14 +27,13 @@ import org.jspecify.annotations.Nullable;
  * truncated meanwhile, they may find zeros; the log then repeats their read.
  */
 final class IndexFile {
-    private static final int PAGE = 4096;
-
     /** The reserved space doubles, by at most this much, so that few appends have to wait for it. */
-    private static final int MAX_RESERVE_STEP = 64 * PAGE;
+    private static final int MAX_RESERVE_STEP = 256 << 10;
 
-    private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(PAGE).asReadOnlyBuffer();
+    private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(4 << 10).asReadOnlyBuffer();
 
     private final int entrySize;
+    private final int pageBytes;
     private volatile Supplier<Path> path;
     private volatile @Nullable MappedRegion region;
     private volatile int entries;
@@ -57,6 +56,11 @@ final class IndexFile {
     private final List<MappedRegion> retired = new ArrayList<>();
 
     IndexFile(Supplier<Path> path, int entrySize) {
+        this(path, entrySize, MemoryPages.SIZE_BYTES);
+    }
+
+    IndexFile(Supplier<Path> path, int entrySize, int pageBytes) {
+        this.pageBytes = pageBytes;
         this.path = path;
         this.entrySize = entrySize;
     }
@@ -86,6 +90,9 @@ final class IndexFile {
         int size = Math.max(wholeEntries(maxBytes), entries() * entrySize);
 
         try (RandomAccessFile file = new RandomAccessFile(path().toFile(), "rw")) {
+            // A trimmed file has no blocks for the rest of its last page.
+            int used = entries * entrySize;
+            writeZeros(file.getChannel(), used, Math.min(roundUpToPage(used), size));
             file.setLength(size);
             if (bytes().capacity() != size) {
                 MappedRegion longer = MappedRegion.map(file.getChannel(), MapMode.READ_WRITE, size);
@@ -283,13 +290,17 @@ final class IndexFile {
         int from = reservedBytes;
         int to = (int) Math.min((long) roundUpToPage(needed) + Math.min(from, MAX_RESERVE_STEP), bytes().capacity());
         try (FileChannel channel = open()) {
-            for (int position = from; position < to; ) {
-                ByteBuffer zeros = ZEROS.duplicate();
-                zeros.limit(Math.min(PAGE, to - position));
-                position += channel.write(zeros, position);
-            }
+            writeZeros(channel, from, to);
         }
         reservedBytes = to;
+    }
+
+    private static void writeZeros(FileChannel channel, int from, int to) throws IOException {
+        for (int position = from; position < to; ) {
+            ByteBuffer zeros = ZEROS.duplicate();
+            zeros.limit(Math.min(zeros.capacity(), to - position));
+            position += channel.write(zeros, position);
+        }
     }
 
     private FileChannel open() throws IOException {
@@ -300,7 +311,7 @@ final class IndexFile {
         return sizeBytes - sizeBytes % entrySize;
     }
 
-    private static int roundUpToPage(int sizeBytes) {
-        return sizeBytes > Integer.MAX_VALUE - PAGE ? Integer.MAX_VALUE : (sizeBytes + PAGE - 1) / PAGE * PAGE;
+    private int roundUpToPage(int sizeBytes) {
+        return (int) Math.min(((long) sizeBytes + pageBytes - 1) / pageBytes * pageBytes, Integer.MAX_VALUE);
     }
 }
