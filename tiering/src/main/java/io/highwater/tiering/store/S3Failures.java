@@ -1,17 +1,11 @@
 package io.highwater.tiering.store;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.security.cert.CertificateException;
-import java.util.Optional;
 import java.util.Set;
 import javax.xml.stream.XMLStreamException;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
-import software.amazon.awssdk.core.interceptor.Context;
-import software.amazon.awssdk.core.interceptor.ExecutionAttributes;
-import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
-import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
 
 /** Tells the failures of a bucket that pass by themselves from those that need an operator. */
 final class S3Failures {
@@ -38,18 +32,5 @@ final class S3Failures {
             isOfNetwork |= cause instanceof IOException || cause instanceof XMLStreamException;
         }
         return isOfNetwork;
-    }
-
-    /** The JDK ends a body that breaks off without an error, and the SDK takes an empty body for an empty folder. */
-    static final class WholeListings implements ExecutionInterceptor {
-        @Override
-        public Optional<InputStream> modifyHttpResponseContent(
-                Context.ModifyHttpResponse call, ExecutionAttributes attributes) {
-            Optional<String> length = call.httpResponse().firstMatchingHeader("Content-Length");
-            return call.request() instanceof ListObjectsV2Request && length.isPresent()
-                    ? call.responseBody()
-                            .map(body -> new RangeStream(body, Long.parseLong(length.get()), "the response"))
-                    : call.responseBody();
-        }
     }
 }

@@ -101,7 +101,7 @@ final class S3Store implements ObjectStore {
                         .build());
         builder = S3Client.builder()
                 .httpClient(http)
-                .overrideConfiguration(all -> all.addExecutionInterceptor(new S3Failures.WholeListings()))
+                .overrideConfiguration(all -> all.addExecutionInterceptor(new S3Answers()))
                 // With "Expect: 100-continue", the JDK drops the body of a refusal, and so its cause.
                 .serviceConfiguration(s3 -> s3.expectContinueEnabled(false))
                 // A range has no checksum in S3. Batches have their own.
@@ -191,13 +191,19 @@ final class S3Store implements ObjectStore {
                 .continuationToken(page)
                 .build();
         ListObjectsV2Response listed = call(Action.LIST, folder, () -> client().listObjectsV2(request));
+        String next;
+        try {
+            next = S3Answers.nextPage(request, listed);
+        } catch (IOException e) {
+            throw failure(Action.LIST, folder, String.valueOf(e.getMessage()), e);
+        }
         for (var object : listed.contents()) {
             boolean isArchived = ARCHIVES.contains(String.valueOf(object.storageClassAsString()));
             onObject.accept(
                     object.key().substring(bucket.prefix().length()),
                     isArchived ? 0 : Objects.requireNonNullElse(object.size(), Long.MAX_VALUE));
         }
-        return Boolean.TRUE.equals(listed.isTruncated()) ? listed.nextContinuationToken() : null;
+        return next;
     }
 
     @Override
@@ -282,16 +288,16 @@ final class S3Store implements ObjectStore {
     private static <T> T read(
             GetObjectResponse response, AbortableInputStream body, long position, int maxLength, BodyReader<T> reader)
             throws IOException {
-        String range = response.contentRange();
-        if (range == null ? position > 0 : !range.startsWith("bytes " + position + "-")) {
+        long length;
+        try {
+            length = S3Answers.lengthOf(response, position, maxLength);
+        } catch (IOException e) {
             body.abort();
-            throw new IOException("the server does not answer with the range that was asked for");
+            throw e;
         }
         try {
-            Long length = response.contentLength();
             InputStream watched = S3Calls.asProgress(body);
-            return reader.read(
-                    length == null ? watched : new RangeStream(watched, Math.min(length, maxLength), "the response"));
+            return reader.read(length < 0 ? watched : new RangeStream(watched, length, "the response"));
         } catch (IOException e) {
             throw RetryableException.create("the response broke off", e);
         }
