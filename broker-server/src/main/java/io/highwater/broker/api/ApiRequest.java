@@ -28,6 +28,7 @@ import org.apache.kafka.common.requests.FetchRequest;
  *     for this one. Behind a consumer's fetch, a request that clients repeat by themselves counts only once a second
  * @param whenAbandoned the same, once the connection has ended without the response
  * @param memory what it has of the node's budget
+ * @param authorizer see {@link Authorizer#forOneRequest}
  */
 public record ApiRequest(
         ApiKeys api,
@@ -39,10 +40,37 @@ public record ApiRequest(
         Runnable onDoneWithRecords,
         Consumer<Runnable> whenFollowed,
         Consumer<Runnable> whenAbandoned,
-        RequestMemory memory)
+        RequestMemory memory,
+        Authorizer authorizer)
         implements ClientRequest {
     /** From this version on, only brokers send AddPartitionsToTxn. */
     private static final int VERIFIES_FROM = 4;
+
+    /** A request that is authorized by the ACLs of this moment. */
+    public ApiRequest(
+            ApiKeys api,
+            RequestHeaderData header,
+            ApiMessage body,
+            int sizeBytes,
+            Client client,
+            long arrivalNanos,
+            Runnable onDoneWithRecords,
+            Consumer<Runnable> whenFollowed,
+            Consumer<Runnable> whenAbandoned,
+            RequestMemory memory) {
+        this(
+                api,
+                header,
+                body,
+                sizeBytes,
+                client,
+                arrivalNanos,
+                onDoneWithRecords,
+                whenFollowed,
+                whenAbandoned,
+                memory,
+                client.authorizer().forOneRequest());
+    }
 
     /** A request that no other one follows, and whose client stays. */
     public ApiRequest(
@@ -86,11 +114,6 @@ public record ApiRequest(
     @Override
     public Caller caller() {
         return client.caller();
-    }
-
-    @Override
-    public Authorizer authorizer() {
-        return client.authorizer();
     }
 
     @Override

@@ -24,6 +24,14 @@ public interface Authorizer {
         }
     };
 
+    /**
+     * Decides by the ACLs of this moment, whatever changes later, so that no request is allowed by parts of two states.
+     * The class of an operator decides as it likes. Hot.
+     */
+    default Authorizer forOneRequest() {
+        return this;
+    }
+
     /** Whether a decision may take long. Then it must only be asked for on {@link #threadsFor}. Hot. */
     default boolean mayWait() {
         return false;

@@ -24,6 +24,11 @@ public record ControllerCall(
         RequestHeader header, ApiMessage body, Caller caller, Authorizer authorizer, boolean forwarded)
         implements ClientRequest {
 
+    /** Keeps the ACLs of this moment. */
+    public ControllerCall {
+        authorizer = authorizer.forOneRequest();
+    }
+
     @Override
     public ApiKeys api() {
         return header.apiKey();

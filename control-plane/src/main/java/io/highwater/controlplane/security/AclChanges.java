@@ -5,19 +5,16 @@ import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.loader.LoaderManifest;
 import org.apache.kafka.image.loader.LoaderManifestType;
 import org.apache.kafka.image.publisher.MetadataPublisher;
-import org.apache.kafka.metadata.authorizer.PrincipalAcls;
 import org.apache.kafka.server.fault.FaultHandler;
 
-/** Applies changes of ACLs from the metadata log, and then drops the remembered decisions. */
+/** Applies changes of ACLs from the metadata log. */
 final class AclChanges implements MetadataPublisher {
-    private final PrincipalAcls acls;
-    private final AclDecisions decisions;
+    private final CurrentAcls acls;
     private final FaultHandler faults;
     private boolean loaded;
 
-    AclChanges(PrincipalAcls acls, AclDecisions decisions, FaultHandler faults) {
+    AclChanges(CurrentAcls acls, FaultHandler faults) {
         this.acls = acls;
-        this.decisions = decisions;
         this.faults = faults;
     }
 
@@ -35,18 +32,16 @@ final class AclChanges implements MetadataPublisher {
         loaded = false;
         try {
             if (onlyChanges) {
-                acls.change(delta.aclsDelta().changes());
+                acls.change(before -> before.changed(delta.aclsDelta().changes()));
             } else {
-                acls.load(newImage.acls().acls());
+                acls.change(before -> before.loaded(newImage.acls().acls()));
             }
             loaded = true;
         } catch (RuntimeException invalid) {
             RuntimeException unused = faults.handleFault("ACLs could not be read", invalid);
-        } finally {
-            decisions.forget();
         }
         if (onlyChanges && !loaded) {
-            // A part of the changes may hold.
+            // Without these changes, an ACL that was removed would still hold.
             onMetadataUpdate(delta, newImage, manifest);
         }
     }

@@ -20,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Remembers the decisions of Kafka's {@code StandardAuthorizer} until an ACL changes. It is asked again only if the
+ * Remembers the decisions of Kafka's {@code StandardAuthorizer} in one state of the ACLs. It is asked again only if the
  * decision belongs in the audit log, which it writes. Hot.
  */
 final class AclDecisions implements Authorizer {
@@ -34,8 +34,7 @@ final class AclDecisions implements Authorizer {
     private final Authorizer acls;
     private final Set<KafkaPrincipal> superUsers;
 
-    /** Replaced when ACLs change, so that no decision about the old ones gets into the new cache. */
-    private volatile Cache<Question, Boolean> decisions = newCache();
+    private final Cache<Question, Boolean> decisions = newCache();
 
     /** @param name of the resource; null for any of its type */
     private record Question(
@@ -65,11 +64,6 @@ final class AclDecisions implements Authorizer {
                 .build();
     }
 
-    /** ACLs have changed. */
-    void forget() {
-        decisions = newCache();
-    }
-
     @Override
     public boolean allowsEverything(Caller caller) {
         return !superUsers.isEmpty() && superUsers.contains(plain(caller.principal())) && !AUDIT.isDebugEnabled();
@@ -84,16 +78,15 @@ final class AclDecisions implements Authorizer {
 
     @Override
     public boolean allows(ClientRequest request, Access access, boolean isAudited) {
-        Cache<Question, Boolean> current = decisions;
         Question question =
                 question(request, access.operation(), access.type(), Objects.requireNonNull(access.name(), "name"));
-        Boolean known = current.getIfPresent(question);
+        Boolean known = decisions.getIfPresent(question);
         if (known != null && !isLogged(known, isAudited)) {
             return known;
         }
         boolean allowed = acls.allows(request, access, isAudited);
         if (known == null) {
-            current.put(question, allowed);
+            decisions.put(question, allowed);
         }
         return allowed;
     }
@@ -107,12 +100,11 @@ final class AclDecisions implements Authorizer {
 
     @Override
     public boolean allowsSome(ClientRequest request, AclOperation operation, ResourceType type) {
-        Cache<Question, Boolean> current = decisions;
         Question question = question(request, operation, type, null);
-        Boolean known = current.getIfPresent(question);
+        Boolean known = decisions.getIfPresent(question);
         if (known == null) {
             known = acls.allowsSome(request, operation, type);
-            current.put(question, known);
+            decisions.put(question, known);
         }
         return known;
     }

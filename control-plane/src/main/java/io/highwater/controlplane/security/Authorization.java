@@ -25,7 +25,6 @@ import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.controller.Controller;
 import org.apache.kafka.image.publisher.MetadataPublisher;
 import org.apache.kafka.metadata.authorizer.ClusterMetadataAuthorizer;
-import org.apache.kafka.metadata.authorizer.PrincipalAcls;
 import org.apache.kafka.metadata.authorizer.StandardAuthorizer;
 import org.apache.kafka.metadata.publisher.AclPublisher;
 import org.apache.kafka.server.authorizer.AuthorizerServerInfo;
@@ -39,22 +38,14 @@ public final class Authorization implements AutoCloseable {
     private final Plugin<org.apache.kafka.server.authorizer.Authorizer> plugin;
     private final Authorizer decisions;
     private final Authorizer logged;
-    private final @Nullable PrincipalAcls principalAcls;
     private final Map<String, CompletionStage<Void>> loaded = new HashMap<>();
 
     private Authorization(Plugin<org.apache.kafka.server.authorizer.Authorizer> plugin, Map<String, String> settings) {
         this.plugin = plugin;
         // A subclass may have rules of its own.
-        if (plugin.get().getClass() == StandardAuthorizer.class) {
-            PrincipalAcls acls = new PrincipalAcls(settings);
-            this.decisions = new AclDecisions(
-                    new PluginAuthorizer(PrincipalAcls.isEnoughFor(settings) ? acls::of : principal -> plugin.get()),
-                    settings.get(StandardAuthorizer.SUPER_USERS_CONFIG));
-            this.principalAcls = acls;
-        } else {
-            this.decisions = new WaitingAuthorizer(new PluginAuthorizer(principal -> plugin.get()));
-            this.principalAcls = null;
-        }
+        this.decisions = plugin.get().getClass() == StandardAuthorizer.class
+                ? new CurrentAcls(settings)
+                : new WaitingAuthorizer(new PluginAuthorizer(principal -> plugin.get()));
         this.logged = new RefusedNodes(decisions);
     }
 
@@ -142,8 +133,8 @@ public final class Authorization implements AutoCloseable {
                 loaded.values().forEach(stage -> stage.toCompletableFuture().cancel(false));
             }
         };
-        return principalAcls != null && decisions instanceof AclDecisions remembered
-                ? List.of(acls, new AclChanges(principalAcls, remembered, faults.survivable("ACLs")))
+        return decisions instanceof CurrentAcls current
+                ? List.of(new AclChanges(current, faults.survivable("ACLs")), acls) // the latter opens the listeners
                 : List.of(acls);
     }
 

@@ -21,10 +21,20 @@ final class RefusedNodes implements Authorizer {
     private static final Access OF_NODES = Access.toCluster(AclOperation.CLUSTER_ACTION);
 
     private final Authorizer decisions;
-    private final RefusalLines lines = new RefusalLines(System::nanoTime);
+    private final RefusalLines lines;
 
     RefusedNodes(Authorizer decisions) {
+        this(decisions, new RefusalLines(System::nanoTime));
+    }
+
+    private RefusedNodes(Authorizer decisions, RefusalLines lines) {
         this.decisions = decisions;
+        this.lines = lines;
+    }
+
+    @Override
+    public Authorizer forOneRequest() {
+        return new RefusedNodes(decisions.forOneRequest(), lines);
     }
 
     @Override

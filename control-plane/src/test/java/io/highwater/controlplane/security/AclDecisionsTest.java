@@ -29,7 +29,6 @@ import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.MetadataProvenance;
 import org.apache.kafka.image.loader.LogDeltaManifest;
-import org.apache.kafka.metadata.authorizer.PrincipalAcls;
 import org.apache.kafka.raft.LeaderAndEpoch;
 import org.junit.jupiter.api.Test;
 
@@ -74,9 +73,8 @@ class AclDecisionsTest {
 
     @Test
     void anAclThatIsGoneHoldsNoLongerEvenIfAnotherOneCannotBeRead() {
-        PrincipalAcls acls = new PrincipalAcls(Map.of("node.id", "1"));
-        AclDecisions decisions = new AclDecisions(new PluginAuthorizer(acls::of), null);
-        AclChanges changes = new AclChanges(acls, decisions, (message, cause) -> new RuntimeException(cause));
+        CurrentAcls decisions = new CurrentAcls(Map.of("node.id", "1"));
+        AclChanges changes = new AclChanges(decisions, (message, cause) -> new RuntimeException(cause));
         Access read = Access.toTopic(AclOperation.READ, "orders");
         AccessControlEntryRecord acl = aclOfAlice();
         MetadataDelta first = new MetadataDelta.Builder().build();
@@ -93,7 +91,7 @@ class AclDecisionsTest {
         assertThat(requestOfAlice(decisions).wouldAllow(read)).isFalse();
     }
 
-    private static AccessControlEntryRecord aclOfAlice() {
+    static AccessControlEntryRecord aclOfAlice() {
         return new AccessControlEntryRecord()
                 .setId(Uuid.randomUuid())
                 .setResourceType(ResourceType.TOPIC.code())
@@ -105,7 +103,7 @@ class AclDecisionsTest {
                 .setPermissionType(AclPermissionType.ALLOW.code());
     }
 
-    private static LogDeltaManifest manifest() {
+    static LogDeltaManifest manifest() {
         return new LogDeltaManifest.Builder()
                 .provenance(MetadataProvenance.EMPTY)
                 .leaderAndEpoch(LeaderAndEpoch.UNKNOWN)
@@ -115,7 +113,7 @@ class AclDecisionsTest {
                 .build();
     }
 
-    private static ClientRequest requestOfAlice(Authorizer authorizer) {
+    static ClientRequest requestOfAlice(Authorizer authorizer) {
         RequestHeader header = new RequestHeader(ApiKeys.METADATA, ApiKeys.METADATA.latestVersion(), "", 0);
         Caller alice = new Caller(ALICE, InetAddress.getLoopbackAddress(), "PLAINTEXT", SecurityProtocol.PLAINTEXT);
         return new ControllerCall(header, new MetadataRequestData(), alice, authorizer, false);

@@ -6,6 +6,7 @@ import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
@@ -27,8 +28,7 @@ class PrincipalAclsTest {
             all.put(Uuid.randomUuid(), read("public-" + i, "User:*"));
             all.put(Uuid.randomUuid(), read("own-" + i, "User:" + i));
         }
-        PrincipalAcls acls = new PrincipalAcls(Map.of("node.id", "1"));
-        acls.load(all);
+        PrincipalAcls acls = new PrincipalAcls(Map.of("node.id", "1")).loaded(all);
         assertThat(acls.of(new KafkaPrincipal("User", "0")).acls(AclBindingFilter.ANY))
                 .hasSize(COUNT + 1);
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
@@ -40,6 +40,27 @@ class PrincipalAclsTest {
 
         assertThat((threads.getCurrentThreadAllocatedBytes() - beforeBytes) / COUNT)
                 .isLessThan(50_000);
+    }
+
+    @Test
+    void aChangeCopiesLittleHoweverManyAclsThereAre() {
+        Map<Uuid, StandardAcl> all = new HashMap<>();
+        for (int i = 0; i < 20_000; i++) {
+            all.put(new Uuid(1, i), read("own-" + i, "User:" + i));
+        }
+        PrincipalAcls acls = new PrincipalAcls(Map.of("node.id", "1")).loaded(all);
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long beforeBytes = threads.getCurrentThreadAllocatedBytes();
+
+        for (int i = 0; i < COUNT; i++) {
+            acls = acls.changed(
+                    Map.of(new Uuid(1, i), Optional.empty(), new Uuid(2, i), Optional.of(read("new-" + i, "User:0"))));
+        }
+
+        assertThat((threads.getCurrentThreadAllocatedBytes() - beforeBytes) / COUNT)
+                .isLessThan(50_000);
+        assertThat(acls.of(new KafkaPrincipal("User", "1")).acls(AclBindingFilter.ANY))
+                .isEmpty();
     }
 
     private static StandardAcl read(String topic, String principal) {

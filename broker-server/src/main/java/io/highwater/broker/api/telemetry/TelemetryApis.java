@@ -72,7 +72,7 @@ public final class TelemetryApis {
                 request.clientId(),
                 request.correlationId(),
                 request.caller(),
-                request.authorizer());
+                request.client().authorizer()); // the header outlives the request
         return new TelemetryClient(
                 header, request.client().connectionId(), request.client().closed());
     }

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.Endpoint;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclBinding;
@@ -20,82 +19,99 @@ import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.apache.kafka.server.authorizer.AuthorizationResult;
 import org.apache.kafka.server.authorizer.Authorizer;
 import org.apache.kafka.server.authorizer.AuthorizerServerInfo;
+import org.apache.kafka.server.immutable.ImmutableMap;
 
 /**
  * Kafka's rules for one principal at a time. {@link StandardAuthorizer} compares a request with the ACLs of all users on
  * a resource, which takes 4 ms if there are 20,000. The result is the same with only those of the client and of {@code
- * User:*}, unless resources without any ACL are open to everybody.
+ * User:*}. If resources without any ACL are open to everybody, the ACLs of others matter too, so all count as those of
+ * {@code User:*}.
  *
- * <p>In the library's package, because its rules are not public. Changed by one thread, read by any.
+ * <p>One state of the ACLs, which never changes. It shares most of its memory with the state that it was made from. In
+ * the library's package, because its rules are not public.
  */
 public final class PrincipalAcls {
     private static final int MAX_PRINCIPALS = 10_000;
     private static final AclCache NONE = new AclCache();
 
+    private final StandardAuthorizerData rules;
+
     /** For changes: the library does not tell whose ACL has been removed. */
-    private final Map<Uuid, String> principals = new HashMap<>();
+    private final ImmutableMap<Uuid, String> principals;
 
-    private volatile Map<String, AclCache> byPrincipal = new ConcurrentHashMap<>();
-    private volatile StandardAuthorizerData rules;
-    private volatile Cache<String, Authorizer> authorizers = newCache();
+    private final ImmutableMap<String, AclCache> byPrincipal;
+    private final Cache<String, Authorizer> authorizers =
+            Caffeine.newBuilder().maximumSize(MAX_PRINCIPALS).build();
 
-    /** @param settings as for {@link StandardAuthorizer#configure} */
+    /**
+     * The state before the ACLs are {@link #loaded}, in which only super users can be served.
+     *
+     * @param settings as for {@link StandardAuthorizer#configure}
+     */
     public PrincipalAcls(Map<String, ?> settings) {
-        rules = StandardAuthorizerData.createEmpty()
-                .copyWithNewConfig(
-                        Integer.parseInt(String.valueOf(settings.get("node.id"))),
-                        StandardAuthorizer.getConfiguredSuperUsers(settings),
-                        AuthorizationResult.DENIED);
+        this(
+                StandardAuthorizerData.createEmpty()
+                        .copyWithNewConfig(
+                                Integer.parseInt(String.valueOf(settings.get("node.id"))),
+                                StandardAuthorizer.getConfiguredSuperUsers(settings),
+                                StandardAuthorizer.getDefaultResult(settings)),
+                ImmutableMap.empty(),
+                ImmutableMap.empty());
     }
 
-    /** Whether this class decides like the library's with these settings. */
-    public static boolean isEnoughFor(Map<String, ?> settings) {
-        return StandardAuthorizer.getDefaultResult(settings) == AuthorizationResult.DENIED;
+    private PrincipalAcls(
+            StandardAuthorizerData rules,
+            ImmutableMap<Uuid, String> principals,
+            ImmutableMap<String, AclCache> byPrincipal) {
+        this.rules = rules;
+        this.principals = principals;
+        this.byPrincipal = byPrincipal;
     }
 
-    private static Cache<String, Authorizer> newCache() {
-        return Caffeine.newBuilder().maximumSize(MAX_PRINCIPALS).build();
+    /** The state with only these ACLs. */
+    public PrincipalAcls loaded(Map<Uuid, StandardAcl> acls) {
+        Map<Uuid, Optional<StandardAcl>> all = new HashMap<>();
+        acls.forEach((id, acl) -> all.put(id, Optional.of(acl)));
+        return new PrincipalAcls(rules.copyWithNewLoadingComplete(true), ImmutableMap.empty(), ImmutableMap.empty())
+                .changed(all);
     }
 
-    /** Replaces all ACLs. Before the first call, only super users can be served. */
-    public void load(Map<Uuid, StandardAcl> acls) {
-        principals.clear();
-        Map<String, AclCache> all = new ConcurrentHashMap<>();
-        acls.forEach((id, acl) -> add(all, id, acl));
-        byPrincipal = all;
-        rules = rules.copyWithNewLoadingComplete(true);
-        authorizers = newCache();
-    }
-
-    /** Adds ACLs, and removes those without a value. */
-    public void change(Map<Uuid, Optional<StandardAcl>> changes) {
-        changes.forEach((id, acl) -> {
-            String before = principals.remove(id);
-            if (before != null) {
-                byPrincipal.computeIfPresent(before, (principal, acls) -> {
-                    AclCache rest = acls.removeAcl(id);
-                    return rest.count() == 0 ? null : rest;
-                });
+    /** The state with these ACLs added, and without those that have no value. */
+    public PrincipalAcls changed(Map<Uuid, Optional<StandardAcl>> changes) {
+        ImmutableMap<Uuid, String> owners = principals;
+        ImmutableMap<String, AclCache> acls = byPrincipal;
+        for (Uuid id : changes.keySet()) {
+            String owner = owners.get(id);
+            if (owner != null) {
+                AclCache rest = acls.getOrDefault(owner, NONE).removeAcl(id);
+                acls = rest.count() == 0 ? acls.removed(owner) : acls.updated(owner, rest);
+                owners = owners.removed(id);
             }
-            acl.ifPresent(added -> add(byPrincipal, id, added));
-        });
-        // Last: until now, other threads may have read old ACLs, and put them into the old cache.
-        authorizers = newCache();
+        }
+        for (Map.Entry<Uuid, Optional<StandardAcl>> change : changes.entrySet()) {
+            StandardAcl added = change.getValue().orElse(null);
+            if (added != null) {
+                String owner = ownerOf(added);
+                acls = acls.updated(owner, acls.getOrDefault(owner, NONE).addAcl(change.getKey(), added));
+                owners = owners.updated(change.getKey(), owner);
+            }
+        }
+        return new PrincipalAcls(rules, owners, acls);
     }
 
-    private void add(Map<String, AclCache> to, Uuid id, StandardAcl acl) {
-        principals.put(id, acl.principal());
-        to.merge(acl.principal(), NONE.addAcl(id, acl), (acls, one) -> acls.addAcl(id, acl));
+    private String ownerOf(StandardAcl acl) {
+        return rules.defaultResult() == AuthorizationResult.ALLOWED
+                ? StandardAuthorizerData.WILDCARD_PRINCIPAL
+                : acl.principal();
     }
 
     /** Decides for one principal, and writes the audit log. */
     public Authorizer of(KafkaPrincipal principal) {
-        Cache<String, Authorizer> current = authorizers;
         String name = principal.getPrincipalType() + ":" + principal.getName();
-        Authorizer known = current.getIfPresent(name);
+        Authorizer known = authorizers.getIfPresent(name);
         if (known == null) {
             known = new OnePrincipal(rules.copyWithNewAcls(aclsOf(name)));
-            current.put(name, known);
+            authorizers.put(name, known);
         }
         return known;
     }
