@@ -228,7 +228,7 @@ public final class LogCleaning implements CleanableLog {
     }
 
     @Override
-    public boolean replace(LogCompaction compaction, List<SegmentLease> sources, Segment compacted) {
+    public boolean replace(LogCompaction compaction, List<SegmentLease> sources, List<Segment> compacted) {
         return lock.changeLog(
                 false,
                 (owned, role, nowMs) ->

@@ -36,7 +36,7 @@ public interface CleanableLog {
     void check(List<SegmentLease> read) throws IOException, CleaningAbortedException;
 
     /** See {@link LogCompaction#replace}. */
-    boolean replace(LogCompaction compaction, List<SegmentLease> sources, Segment compacted);
+    boolean replace(LogCompaction compaction, List<SegmentLease> sources, List<Segment> compacted);
 
     /** See {@link LogCompaction#complete}. */
     boolean complete(LogCompaction compaction, long endOffset);

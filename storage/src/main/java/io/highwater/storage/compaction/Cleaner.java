@@ -3,7 +3,6 @@ package io.highwater.storage.compaction;
 import io.highwater.storage.codec.Codecs;
 import io.highwater.storage.log.LogCompaction;
 import io.highwater.storage.log.LogSettings;
-import io.highwater.storage.segment.AbortedTxn;
 import io.highwater.storage.segment.Segment;
 import io.highwater.storage.segment.SegmentLease;
 import io.highwater.storage.validation.RecordWeights;
@@ -222,26 +221,23 @@ public final class Cleaner {
             RecordRetention retention,
             long oldTombstonesGoBeforeMs)
             throws IOException, CleaningAbortedException {
-        long mostBytes = group.stream().mapToLong(SegmentLease::sizeBytes).sum();
-        if (!compaction.hasRoomFor(mostBytes)) {
-            throw new CleaningAbortedException("the disk has no room for " + mostBytes + " bytes more");
-        }
-        Segment target = compaction.create(group.get(0).baseOffset(), nowMs);
+        long groupBytes = group.stream().mapToLong(SegmentLease::sizeBytes).sum();
+        // A segment that is too large already is not split.
+        long maxSegmentBytes = Math.max(groupBytes, logSettings.segment().bytes());
+        CompactedCopy target = new CompactedCopy(compaction, compaction::hasRoomFor, maxSegmentBytes, nowMs);
         boolean isReplaced = false;
         try {
+            target.begin(group.get(0).baseOffset(), groupBytes);
             for (SegmentLease source : group) {
                 transactions.addAborted(compaction.abortedTransactions(source.baseOffset(), endOf(source)));
                 retention.keepOldTombstones(source.modifiedMs() > oldTombstonesGoBeforeMs);
                 copy(source, target, retention);
             }
-            for (AbortedTxn aborted : transactions.takeKept()) {
-                target.addAborted(aborted);
-            }
             SegmentLease last = group.get(group.size() - 1);
-            target.finish(last.modifiedMs());
+            List<Segment> compacted = target.finish(transactions.takeKept(), last.modifiedMs());
             log.check(group);
             log.check(compaction.withAbortsBehind(endOf(last)));
-            isReplaced = log.replace(compaction, group, target);
+            isReplaced = log.replace(compaction, group, compacted);
         } finally {
             if (!isReplaced) {
                 target.discard();
@@ -250,7 +246,7 @@ public final class Cleaner {
         return isReplaced;
     }
 
-    private void copy(SegmentLease source, Segment target, RecordRetention retention)
+    private void copy(SegmentLease source, CompactedCopy target, RecordRetention retention)
             throws IOException, CleaningAbortedException {
         int position = 0;
         for (MemoryRecords batches = read(source, position); batches != null; batches = read(source, position)) {

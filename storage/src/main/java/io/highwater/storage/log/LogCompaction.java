@@ -11,9 +11,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Leases on a log's segments for a compaction, which replaces some of them by a new one. Appends, retention and
+ * Leases on a log's segments for a compaction, which replaces some of them by new ones. Appends, retention and
  * truncation do not wait for a compaction: if they have changed the replaced segments since then, the new
- * segment is refused. The methods that change the log ask for the {@link PartitionLog}, which only its owner has. All
+ * ones are refused. The methods that change the log ask for the {@link PartitionLog}, which only its owner has. All
  * others may wait for the disk.
  */
 public final class LogCompaction implements AutoCloseable {
@@ -98,18 +98,18 @@ public final class LogCompaction implements AutoCloseable {
     }
 
     /**
-     * Replaces neighbours by the segment made from them; call {@link #deleteReplaced} afterwards.
+     * Replaces neighbours by the segments made from them; call {@link #deleteReplaced} afterwards.
      *
-     * @return false if the log has changed too much since the snapshot; then discard the new segment
+     * @return false if the log has changed too much since the snapshot; then discard the new segments
      */
-    public boolean replace(PartitionLog owned, List<SegmentLease> group, Segment compacted) {
+    public boolean replace(PartitionLog owned, List<SegmentLease> group, List<Segment> compacted) {
         return state.settings.compaction().compact() && swap(owned, group, compacted);
     }
 
     /** As {@link #replace}, whatever the topic's policy: for a repair. */
-    public boolean swap(PartitionLog owned, List<SegmentLease> group, Segment compacted) {
+    public boolean swap(PartitionLog owned, List<SegmentLease> group, List<Segment> compacted) {
         assert owned.state == state;
-        compacted.endsAt(group.get(group.size() - 1).endOffset());
+        compacted.get(compacted.size() - 1).endsAt(group.get(group.size() - 1).endOffset());
         List<Segment> sources = isOutdated() ? List.of() : state.segments.replaceLeased(group, compacted);
         if (sources.isEmpty()) {
             return false;

@@ -228,7 +228,7 @@ final class LogTruncation {
         Segment old = state.segments.active();
         List<Path> renamed = old.renameToDeleted(true);
         Segment empty = state.files.create(baseOffset, state.settings, nowMs);
-        state.segments.replace(List.of(old), empty);
+        state.segments.replace(List.of(old), List.of(empty));
         state.files.delete(List.of(), renamed, state.settings);
         old.close();
         return empty;

@@ -120,9 +120,9 @@ final class SegmentList {
     }
 
     /**
-     * Puts a segment into the place of neighbours; false, and nothing has changed, if one of them is not here any more.
+     * Puts segments into the place of neighbours; false, and nothing has changed, if one of them is not here any more.
      */
-    boolean replace(List<Segment> neighbours, Segment by) {
+    boolean replace(List<Segment> neighbours, List<Segment> by) {
         List<Segment> now = new ArrayList<>(List.of(content.segments));
         int from = now.indexOf(neighbours.get(0));
         int to = from + neighbours.size();
@@ -130,13 +130,13 @@ final class SegmentList {
             return false;
         }
         now.subList(from, to).clear();
-        now.add(from, by);
+        now.addAll(from, by);
         keepOnly(now);
         return true;
     }
 
     /** As {@link #replace}, for leased neighbours. Returns them, or none if nothing has changed. */
-    List<Segment> replaceLeased(List<SegmentLease> neighbours, Segment by) {
+    List<Segment> replaceLeased(List<SegmentLease> neighbours, List<Segment> by) {
         List<Segment> found = new ArrayList<>();
         for (SegmentLease lease : neighbours) {
             Segment segment = floor(lease.baseOffset());

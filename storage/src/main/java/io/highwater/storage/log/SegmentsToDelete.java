@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,10 +35,10 @@ final class SegmentsToDelete {
     private final List<Segment> keptOpen = new ArrayList<>();
 
     /**
-     * @param replacement the compacted segment, whose files still have the suffix {@code .cleaned}; null after
+     * @param replacements the compacted segments, whose files still have the suffix {@code .cleaned}; none after
      *     retention
      */
-    private record Removal(List<Segment> segments, @Nullable Segment replacement) {}
+    private record Removal(List<Segment> segments, List<Segment> replacements) {}
 
     SegmentsToDelete(LogState state) {
         this.state = state;
@@ -47,7 +46,7 @@ final class SegmentsToDelete {
 
     /** Owner. Retention has removed them. */
     void add(List<Segment> segments) {
-        segments.forEach(segment -> add(List.of(segment), null));
+        segments.forEach(segment -> add(List.of(segment), List.of()));
     }
 
     /** Owner. Retention is about to remove them, and their batches are to be kept aside. */
@@ -71,9 +70,9 @@ final class SegmentsToDelete {
         return removals.isEmpty();
     }
 
-    /** Owner. A compacted segment has replaced them. */
-    void add(List<Segment> segments, @Nullable Segment replacement) {
-        removals.add(new Removal(List.copyOf(segments), replacement));
+    /** Owner. Compacted segments have replaced them. */
+    void add(List<Segment> segments, List<Segment> replacements) {
+        removals.add(new Removal(List.copyOf(segments), List.copyOf(replacements)));
     }
 
     /** Base offset of the next one to be deleted; {@link Long#MAX_VALUE} if there is none. */
@@ -100,7 +99,7 @@ final class SegmentsToDelete {
             try {
                 delete(next);
             } catch (IOException e) {
-                if (next.replacement != null || !SystemError.FILE_IN_USE.causes(e)) {
+                if (!next.replacements.isEmpty() || !SystemError.FILE_IN_USE.causes(e)) {
                     throw e;
                 }
                 log.warn(
@@ -115,7 +114,7 @@ final class SegmentsToDelete {
     }
 
     private void delete(Removal removal) throws IOException {
-        if (removal.replacement == null) {
+        if (removal.replacements.isEmpty()) {
             try {
                 if (state.settings.tiering().enabled()) {
                     state.epochs.flush(); // after a crash, their start tells deleted records from remote ones
@@ -131,7 +130,7 @@ final class SegmentsToDelete {
             }
         } else {
             try {
-                swap(removal.segments, removal.replacement);
+                swap(removal.segments, removal.replacements);
             } catch (IOException e) {
                 state.fail(e); // the next start, or recovery, finds out from the files' names how far it came
                 throw e;
@@ -140,16 +139,20 @@ final class SegmentsToDelete {
     }
 
     /**
-     * Deletes the old segments and gives the new one its final names. After a crash the next start uses the old
-     * segments if a file with the suffix {@code .cleaned} is left, else the new one.
+     * Deletes the old segments and gives the new ones their final names. After a crash the next start uses the old
+     * segments if the first new one still has a file with the suffix {@code .cleaned}, else the new ones.
      */
-    private void swap(List<Segment> old, Segment replacement) throws IOException {
+    private void swap(List<Segment> old, List<Segment> replacements) throws IOException {
         forgetSizes(old);
-        replacement.renameSuffix(SegmentFiles.CLEANED, SegmentFiles.SWAP);
-        for (Segment segment : old) {
-            deleteFiles(segment, segment.baseOffset() != replacement.baseOffset());
+        for (int i = replacements.size() - 1; i >= 0; i--) {
+            replacements.get(i).renameSuffix(SegmentFiles.CLEANED, SegmentFiles.SWAP);
         }
-        replacement.renameSuffix(SegmentFiles.SWAP, "");
+        for (Segment segment : old) {
+            deleteFiles(segment, segment.baseOffset() != replacements.get(0).baseOffset());
+        }
+        for (Segment replacement : replacements) {
+            replacement.renameSuffix(SegmentFiles.SWAP, "");
+        }
     }
 
     private void forgetSizes(List<Segment> old) throws IOException {

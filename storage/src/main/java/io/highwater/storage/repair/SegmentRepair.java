@@ -91,7 +91,7 @@ public final class SegmentRepair {
             }
             isReplaced = owner.asOwner(owned -> {
                 correction.onStored(owned);
-                return leases.swap(owned, List.of(damaged), target);
+                return leases.swap(owned, List.of(damaged), List.of(target));
             });
             if (isReplaced && mayHaveMisled) {
                 damaged.distrustAborted(); // a reader may still have the old segment when its damage is gone

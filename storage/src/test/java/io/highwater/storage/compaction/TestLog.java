@@ -277,7 +277,7 @@ final class TestLog implements CleanableLog, BackgroundTasks {
     }
 
     @Override
-    public boolean replace(LogCompaction compaction, List<SegmentLease> sources, Segment compacted) {
+    public boolean replace(LogCompaction compaction, List<SegmentLease> sources, List<Segment> compacted) {
         return compaction.replace(log, sources, compacted);
     }
 

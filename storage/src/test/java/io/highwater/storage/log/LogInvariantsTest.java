@@ -40,7 +40,7 @@ class LogInvariantsTest {
                 new Mistake("no segment has", log -> log.state.segments.removeAll(List.of(log.state.segments.first()))),
                 new Mistake("out of order", log -> {
                     List<Segment> all = log.state.segments.all();
-                    log.state.segments.replace(List.of(all.get(1)), all.get(2));
+                    log.state.segments.replace(List.of(all.get(1)), List.of(all.get(2)));
                 }),
                 new Mistake(
                         "too large for the indexes",
