@@ -75,6 +75,9 @@ final class LogReader {
     @Nullable
     LogSlice serve(LogView view, long fetchOffset, int maxBytes, long upperBound, boolean minOneBatch)
             throws IOException {
+        if (!state.wasServed) {
+            state.wasServed = true;
+        }
         DamageWatcher watcher = state.checks.watcher();
         boolean checks = maxBytes > 0 && (watcher.checksEveryRead() || (!isHot(fetchOffset) && watcher.mayCheckRead()));
         LogSlice slice = read(view, fetchOffset, maxBytes, upperBound, minOneBatch, checks);

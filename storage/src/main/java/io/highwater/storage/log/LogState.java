@@ -58,6 +58,12 @@ final class LogState {
     /** All below it has been compacted, if the log was ever compacted; see {@link LogCompaction#firstDirtyOffset}. */
     volatile long firstDirtyOffset;
 
+    /** Whether a fetch has read from the log. Set before the read, so a truncation sees it or outdates the read. */
+    volatile boolean wasServed;
+
+    /** The largest high watermark that the records of the log have had; a follower's can fall. For the owner. */
+    long committedEndOffset;
+
     /** Whether the log was closed and refuses everything. */
     volatile boolean closed;
 
@@ -179,6 +185,7 @@ final class LogState {
         start = new Start(Math.min(logStartOffset(), offset), Math.min(localStartOffset(), offset));
         ownStartOffset = Math.min(ownStartOffset, offset);
         copiedEndOffset = Math.min(copiedEndOffset, offset);
+        committedEndOffset = Math.min(committedEndOffset, offset);
         outdateReads();
     }
 
@@ -197,6 +204,7 @@ final class LogState {
     synchronized void startedAt(long logStart, long offset) {
         start = new Start(logStart, offset);
         ownStartOffset = 0;
+        committedEndOffset = 0;
         copiedEndOffset = LogTiering.UNKNOWN;
         logEndOffset = offset;
         recoveryPoint = offset;

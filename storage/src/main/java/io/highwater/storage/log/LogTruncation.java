@@ -64,6 +64,7 @@ final class LogTruncation {
                 state.damage.forgetSizes(last.baseOffset(), Long.MAX_VALUE);
             }
             state.producers.holdFirstUnstableOffset(firstReopenedBy(offset));
+            boolean wasCommitted = offset < state.committedEndOffset;
             state.truncated(offset); // readers stop here from now on
             segmentsToDelete.deleteFiles();
             List<Segment> above = state.segments.all().stream()
@@ -74,7 +75,10 @@ final class LogTruncation {
                 segmentsToDelete.deleteFiles(above.get(i), true);
             }
             Segment active = state.segments.active();
-            active.truncateAt(point.position(), offset, nowMs, state::outdateReads);
+            // Consumers may not verify checksums, and get only committed records. Followers do verify them, which
+            // spares the truncations after a clean election the copy.
+            boolean mayBeSent = wasCommitted && state.wasServed;
+            active.truncateAt(point.position(), offset, nowMs, mayBeSent, state::outdateReads);
             if (active.isEmpty() && active.isTruncatedPartInUse()) { // a roll would need the same base offset
                 active = replaceActive(active.baseOffset(), nowMs);
                 active.endsAt(offset);

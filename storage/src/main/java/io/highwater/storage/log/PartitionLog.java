@@ -106,6 +106,7 @@ public final class PartitionLog extends SharedLog implements AutoCloseable {
      * {@link #lastStableOffset}.
      */
     public void onHighWatermark(long highWatermark) {
+        state.committedEndOffset = Math.max(state.committedEndOffset, highWatermark);
         if (state.producers.firstUnstableOffset() != ProducerStates.ALL_STABLE) {
             state.producers.onHighWatermark(highWatermark);
         }

@@ -61,6 +61,9 @@ final class LogFile implements Closeable {
      */
     private final List<MappedRegion> retired = new ArrayList<>();
 
+    /** Of the files that copies have replaced, for their readers. Guarded by this. */
+    private final List<Closeable> replaced = new ArrayList<>();
+
     /** End of the data in bytes. Guarded by this. */
     private int end;
 
@@ -246,7 +249,42 @@ final class LogFile implements Closeable {
             hasZeros = length > newEnd;
         } else {
             cut();
+            closeReplaced();
         }
+    }
+
+    /**
+     * Before a {@link #truncate}: goes on in a {@link TruncatedCopy}, if one can be made. Slices and sockets keep the old
+     * file, which does not change any more. Waits for the disk, but readers do not.
+     */
+    void continueInCopy(int newEnd) throws IOException {
+        FileChannel old = channel();
+        FileChannel copy = TruncatedCopy.replace(path(), old, newEnd);
+        if (copy != null) {
+            switchTo(copy, old, newEnd);
+        }
+    }
+
+    private synchronized void switchTo(FileChannel copy, FileChannel old, int newEnd) throws IOException {
+        try {
+            if (length > newEnd) { // a reader with the old end may yet map the copy
+                copy.write(ByteBuffer.allocate(1), length - 1);
+            }
+        } catch (IOException e) {
+            copy.close();
+            throw e;
+        }
+        int version = truncations + 1;
+        truncations = version; // a trim that is under way must look for readers again
+        replaced.add(old);
+        MappedRegion current = region;
+        if (current != null) {
+            retired.add(current);
+        }
+        retired.forEach(mapping -> replaced.add(mapping::close));
+        retired.clear();
+        region = null;
+        channel = copy;
     }
 
     /** Cuts the zeros off behind the data. There must be no reader from before the truncation. */
@@ -280,6 +318,7 @@ final class LogFile implements Closeable {
         if (length > end && isOpen()) {
             cut();
         }
+        closeReplaced();
         return true;
     }
 
@@ -329,6 +368,13 @@ final class LogFile implements Closeable {
         channel = null;
         if (open != null) {
             open.close();
+        }
+        closeReplaced();
+    }
+
+    private void closeReplaced() throws IOException {
+        while (!replaced.isEmpty()) {
+            replaced.remove(replaced.size() - 1).close();
         }
     }
 

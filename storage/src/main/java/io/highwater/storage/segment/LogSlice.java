@@ -21,6 +21,11 @@ public final class LogSlice {
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0).asReadOnlyBuffer();
 
     private final @Nullable Segment segment;
+
+    // Those of the time of the read: a truncation may put a copy into the file's place.
+    private final @Nullable FileChannel channel;
+    private final @Nullable MappedRegion mapping;
+
     private final ByteBuffer remote;
     private final @Nullable Runnable releaseRemote;
     private final long fetchOffset;
@@ -29,13 +34,20 @@ public final class LogSlice {
     private final int sizeBytes;
     private final AtomicBoolean released = new AtomicBoolean();
 
-    /** Becomes the owner of the caller's lease and pin on {@code segment}, which is null for an empty slice. */
-    LogSlice(@Nullable Segment segment, long fetchOffset, long segmentBaseOffset, int position, int sizeBytes) {
-        this(segment, NOTHING, null, fetchOffset, segmentBaseOffset, position, sizeBytes);
+    /** Takes a lease and a pin of its own, for a caller that has both. */
+    static LogSlice in(Segment segment, long fetchOffset, int position, int sizeBytes) throws IOException {
+        FileChannel channel = segment.logFile().channel();
+        MappedRegion mapping = segment.logFile().mapped(position + sizeBytes);
+        segment.leaseAgain();
+        segment.handles().pin();
+        return new LogSlice(
+                segment, channel, mapping, NOTHING, null, fetchOffset, segment.baseOffset(), position, sizeBytes);
     }
 
     private LogSlice(
             @Nullable Segment segment,
+            @Nullable FileChannel channel,
+            @Nullable MappedRegion mapping,
             ByteBuffer remote,
             @Nullable Runnable releaseRemote,
             long fetchOffset,
@@ -43,6 +55,8 @@ public final class LogSlice {
             int position,
             int sizeBytes) {
         this.segment = segment;
+        this.channel = channel;
+        this.mapping = mapping;
         this.remote = remote;
         this.releaseRemote = releaseRemote;
         this.fetchOffset = fetchOffset;
@@ -53,13 +67,21 @@ public final class LogSlice {
 
     /** A slice without bytes. Segment and position are where they would be, or -1 if unknown. */
     public static LogSlice empty(long fetchOffset, long segmentBaseOffset, int position) {
-        return new LogSlice(null, fetchOffset, segmentBaseOffset, position, 0);
+        return new LogSlice(null, null, null, NOTHING, null, fetchOffset, segmentBaseOffset, position, 0);
     }
 
     /** Batches from a remote store. They have no file; {@link #release()} calls {@code release}. */
     public static LogSlice of(long fetchOffset, ByteBuffer batches, Runnable release) {
         return new LogSlice(
-                null, batches.slice().asReadOnlyBuffer(), release, fetchOffset, -1, -1, batches.remaining());
+                null,
+                null,
+                null,
+                batches.slice().asReadOnlyBuffer(),
+                release,
+                fetchOffset,
+                -1,
+                -1,
+                batches.remaining());
     }
 
     /** The requested offset. The first batch contains it or, if none does, is the first one behind it. */
@@ -87,7 +109,7 @@ public final class LogSlice {
         return sizeBytes == 0;
     }
 
-    /** Whether a truncation has removed some of the bytes since the read. They are zeros now, or will be soon. */
+    /** Whether a truncation has removed some of the bytes since the read. They may become zeros. */
     public boolean isTruncated() {
         return segment != null && segment.sizeBytes() < (long) position + sizeBytes;
     }
@@ -104,7 +126,7 @@ public final class LogSlice {
      * @throws IOException if the file cannot be mapped
      */
     public ByteBuffer view() throws IOException {
-        return segment == null ? remote.duplicate() : mapping().view(position, sizeBytes);
+        return segment == null ? remote.duplicate() : inFile(mapping).view(position, sizeBytes);
     }
 
     /**
@@ -113,11 +135,7 @@ public final class LogSlice {
      * @throws IllegalStateException if the slice is empty
      */
     public FileChannel channel() {
-        try {
-            return leased().logFile().channel();
-        } catch (IOException e) {
-            throw new IllegalStateException("the read has opened the file of " + this, e);
-        }
+        return inFile(channel);
     }
 
     /**
@@ -129,7 +147,7 @@ public final class LogSlice {
     public boolean hot() throws IOException {
         return segment == null
                 || segment.hotTail().coversPosition(position)
-                || mapping().isLoaded(position, sizeBytes);
+                || inFile(mapping).isLoaded(position, sizeBytes);
     }
 
     /**
@@ -139,7 +157,7 @@ public final class LogSlice {
      */
     public void load() throws IOException {
         if (segment != null) {
-            mapping().load(position, sizeBytes);
+            inFile(mapping).load(position, sizeBytes);
         }
     }
 
@@ -158,20 +176,16 @@ public final class LogSlice {
         if (releaseRemote != null) {
             releaseRemote.run();
         } else {
-            leased().handles().unpin();
-            leased().release();
+            inFile(segment).handles().unpin();
+            inFile(segment).release();
         }
     }
 
-    private MappedRegion mapping() throws IOException {
-        return leased().logFile().mapped(position + sizeBytes);
-    }
-
-    private Segment leased() {
-        if (segment == null) {
+    private <T> T inFile(@Nullable T part) {
+        if (part == null) {
             throw new IllegalStateException("an empty slice has no file: " + this);
         }
-        return segment;
+        return part;
     }
 
     @Override

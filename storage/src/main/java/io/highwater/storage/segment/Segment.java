@@ -14,8 +14,7 @@ import org.slf4j.LoggerFactory;
  * <p>The owner (the partition's lock) appends, truncates, seals and closes. Everybody else works through a
  * {@link SegmentLease}, and reads below the published {@link SegmentTail}. Files are open only while they
  * are in use ({@link SegmentHandles}), and until the owner has closed the segment and the last lease is returned.
- * Bytes that are truncated while there are
- * readers stay mapped and become zeros.
+ * Bytes that are truncated while there are readers stay mapped, and either stay as they are or become zeros.
  */
 public final class Segment {
     private static final Logger log = LoggerFactory.getLogger(Segment.class);
@@ -209,10 +208,12 @@ public final class Segment {
     /**
      * Removes the bytes from a position on, and accepts appends from an offset on. What remains is readable throughout.
      *
+     * @param keepsSentBytes whether a socket may hold removed bytes that must not change; costs a {@link TruncatedCopy}
      * @param outdateReads makes the reads that are under way begin again; runs before what they may use is changed
      * @return number of removed bytes
      */
-    public int truncateAt(int position, long offset, long nowMs, Runnable outdateReads) throws IOException {
+    public int truncateAt(int position, long offset, long nowMs, boolean keepsSentBytes, Runnable outdateReads)
+            throws IOException {
         return handles.get(() -> {
             int end = sizeBytes();
             space.unseal();
@@ -220,6 +221,9 @@ public final class Segment {
             positions.truncate(timestamps.tailAt(offset, position));
             outdateReads.run();
             indexer.truncateTo(offset, outdateReads);
+            if (keepsSentBytes && position < end) {
+                logFile.continueInCopy(position);
+            }
             // A reader that took its lease before this line is counted here; a later one sees the new tail.
             space.onTruncated(handles.hasOtherPins());
             logFile.truncate(position, !leases.hasNoReaders());

@@ -93,10 +93,7 @@ public final class SegmentLease implements AutoCloseable {
 
     /** The batches that a check has found for a fetch; the slice has a lease of its own. */
     public LogSlice checkedSlice(long fetchOffset, int position, int size) throws IOException {
-        return handles().get(() -> {
-            segment.logFile().mapped(position + size);
-            return sliceAt(fetchOffset, position, size);
-        });
+        return handles().get(() -> sliceAt(fetchOffset, position, size));
     }
 
     /** Whether a read would keep the limit of open segments. */
@@ -137,13 +134,10 @@ public final class SegmentLease implements AutoCloseable {
         });
     }
 
-    private LogSlice sliceAt(long fetchOffset, int position, int size) {
-        if (size == 0) {
-            return LogSlice.empty(fetchOffset, baseOffset(), position);
-        }
-        segment.leaseAgain();
-        segment.handles().pin();
-        return new LogSlice(segment, fetchOffset, baseOffset(), position, size);
+    private LogSlice sliceAt(long fetchOffset, int position, int size) throws IOException {
+        return size == 0
+                ? LogSlice.empty(fetchOffset, baseOffset(), position)
+                : LogSlice.in(segment, fetchOffset, position, size);
     }
 
     /** Reads from a position until the buffer is full or the segment ends, without mapping the file. */

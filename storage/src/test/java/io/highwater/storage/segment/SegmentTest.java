@@ -28,7 +28,7 @@ class SegmentTest {
         append(segment, 1);
         SegmentLease first = Objects.requireNonNull(segment.lease());
         SegmentLease last = Objects.requireNonNull(segment.lease());
-        segment.truncateAt(sizeOfOne, 1, 0, () -> {});
+        segment.truncateAt(sizeOfOne, 1, 0, false, () -> {});
 
         first.close();
         long whileOneReads = Files.size(segment.path());
