@@ -10,18 +10,22 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The producer has compressed better than the cleaner does, so a compacted copy is larger than its source. */
+@Tag("long")
 class GrowingCopyTest {
     private static final int SEGMENT_BYTES = 100_000;
     private static final int BATCHES = 12;
@@ -70,6 +74,22 @@ class GrowingCopyTest {
         assertThat(log.contents()).isEqualTo(expected);
         assertIsSound(log);
         log.close();
+    }
+
+    @Test
+    void kafkaGoesOnWithTheSplitSegments() throws Exception {
+        log.clean(0, NOW);
+        log.close();
+
+        try (KafkaCleaner kafka = new KafkaCleaner(root.resolve("kafka"))) {
+            Map<String, String> config = new HashMap<>(log.config);
+            config.put("min.cleanable.dirty.ratio", "0");
+            assertThat(kafka.clean(directory, config, TestLog.PLENTY, NOW)).isNotNull();
+
+            TestLog afterKafka = new TestLog(kafka.directory());
+            assertThat(afterKafka.contents()).isEqualTo(expected);
+            afterKafka.close();
+        }
     }
 
     /** The files are renamed in the order of {@code SegmentsToDelete}. */
