@@ -75,6 +75,9 @@ final class LogReader {
     @Nullable
     LogSlice serve(LogView view, long fetchOffset, int maxBytes, long upperBound, boolean minOneBatch)
             throws IOException {
+        if (!state.wasServed) {
+            state.wasServed = true;
+        }
         DamageWatcher watcher = state.checks.watcher();
         boolean checks = maxBytes > 0 && (watcher.checksEveryRead() || (!isHot(fetchOffset) && watcher.mayCheckRead()));
         LogSlice slice = read(view, fetchOffset, maxBytes, upperBound, minOneBatch, checks);
@@ -183,8 +186,7 @@ final class LogReader {
             }
             try {
                 long wantedMs = largest == null ? 0 : largest.timestampMs();
-                TimestampedOffset found =
-                        segment.maxTimestampMs() < wantedMs ? null : segment.findLargestTimestamp(maxRecordBytes());
+                TimestampedOffset found = segment.maxTimestampMs() < wantedMs ? null : segment.findLargestTimestamp();
                 largest = found != null && found.timestampMs() >= wantedMs ? found : largest;
             } catch (CorruptRecordException e) {
                 throw checked.failed(view, segment, start, e);
@@ -220,17 +222,13 @@ final class LogReader {
             return checked.find(segment, timestampMs, start);
         }
         checked.checkSearchable(segment);
-        return segment.maxTimestampMs() >= timestampMs ? segment.find(timestampMs, start, maxRecordBytes()) : null;
+        return segment.maxTimestampMs() >= timestampMs ? segment.find(timestampMs, start) : null;
     }
 
     /** See {@link SharedLog#isHot}. */
     boolean isHot(long fetchOffset) {
         SegmentCondition active = state.segments.activeCondition();
         return active.isHotFrom(fetchOffset) && !state.hasWrongIndex(active.baseOffset());
-    }
-
-    private int maxRecordBytes() {
-        return state.settings.messages().maxDecompressedBytes();
     }
 
     private void checkUsable() {
