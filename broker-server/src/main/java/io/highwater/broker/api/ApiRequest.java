@@ -94,6 +94,12 @@ public record ApiRequest(
                 RequestMemory.NONE);
     }
 
+    /** The same request after a wait that its client may make as long as it likes. */
+    public ApiRequest withNewestAcls() {
+        return new ApiRequest(
+                api, header, body, sizeBytes, client, arrivalNanos, onDoneWithRecords, whenFollowed, whenAbandoned, memory);
+    }
+
     @Override
     public short version() {
         return header.requestApiVersion();

@@ -64,6 +64,11 @@ final class AclDecisions implements Authorizer {
                 .build();
     }
 
+    /** Frees the remembered decisions, and keeps no new ones. */
+    void stopCaching() {
+        decisions.policy().eviction().ifPresent(eviction -> eviction.setMaximum(0));
+    }
+
     @Override
     public boolean allowsEverything(Caller caller) {
         return !superUsers.isEmpty() && superUsers.contains(plain(caller.principal())) && !AUDIT.isDebugEnabled();

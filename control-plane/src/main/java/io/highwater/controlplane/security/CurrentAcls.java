@@ -30,8 +30,13 @@ final class CurrentAcls implements Authorizer {
 
     /** For one thread. If the change throws, nothing has changed. */
     void change(UnaryOperator<PrincipalAcls> change) {
-        acls = change.apply(acls);
+        PrincipalAcls former = acls;
+        AclDecisions formerDecisions = decisions;
+        acls = change.apply(former);
         decisions = new AclDecisions(new PluginAuthorizer(acls::of), superUsers);
+        // Requests that wait keep their state, and no pool counts its caches.
+        former.stopCaching();
+        formerDecisions.stopCaching();
     }
 
     @Override

@@ -75,8 +75,7 @@ final class LogTruncation {
                 segmentsToDelete.deleteFiles(above.get(i), true);
             }
             Segment active = state.segments.active();
-            // Consumers may not verify checksums, and get only committed records. Followers do verify them, which
-            // spares the truncations after a clean election the copy.
+            // Copy only if consumers may have got these records: they may not verify checksums, and followers do.
             boolean mayBeSent = wasCommitted && state.wasServed;
             active.truncateAt(point.position(), offset, nowMs, mayBeSent, state::outdateReads);
             if (active.isEmpty() && active.isTruncatedPartInUse()) { // a roll would need the same base offset

@@ -18,10 +18,12 @@ import software.amazon.awssdk.core.interceptor.Context;
 import software.amazon.awssdk.core.interceptor.ExecutionAttributes;
 import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
 import software.amazon.awssdk.http.SdkHttpResponse;
+import software.amazon.awssdk.services.s3.model.DeleteObjectRequest;
 import software.amazon.awssdk.services.s3.model.GetObjectRequest;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
+import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 
 /**
  * Refuses answers that report success, but are not what was asked for, such as the page of a proxy. The SDK takes any
@@ -93,8 +95,9 @@ final class S3Answers implements ExecutionInterceptor {
             }
             return body;
         }
-        if (!(request instanceof ListObjectsV2Request)) { // the confirmation of a change has no body
-            if (body.read() >= 0) {
+        if (!(request instanceof ListObjectsV2Request)) {
+            // The confirmation of a change has no body. The SDK has requests of its own too, such as for a session.
+            if ((request instanceof PutObjectRequest || request instanceof DeleteObjectRequest) && body.read() >= 0) {
                 throw refusal(body, "a confirmation", response, type);
             }
             return body;

@@ -1,5 +1,6 @@
 package io.highwater.broker.api.fetch;
 
+import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.api.AbortSearches;
 import io.highwater.broker.api.fetch.PartitionFetch.Status;
 import io.highwater.broker.partition.Isolation;
@@ -44,8 +45,9 @@ final class FetchRound {
         this.remote = remote;
         this.hasWaited = hasWaited;
         this.partitions = new ArrayList<>(wanted.size());
+        ApiRequest request = hasWaited && !fetch.isFollower() ? fetch.request().withNewestAcls() : fetch.request();
         for (int i = 0; i < wanted.size(); i++) {
-            partitions.add(new PartitionFetch(fetch, this, i, wanted.get(i), lookUp(i, wanted.get(i))));
+            partitions.add(new PartitionFetch(fetch, this, i, wanted.get(i), lookUp(request, i, wanted.get(i))));
         }
     }
 
@@ -156,7 +158,7 @@ final class FetchRound {
     }
 
     /** If a consumer may not read a topic, that is decided and logged once for all its partitions. */
-    private PartitionLookup lookUp(int position, RequestedPartition one) {
+    private PartitionLookup lookUp(ApiRequest request, int position, RequestedPartition one) {
         PartitionLookup found = fetch.services().partitions().lookup(one.topic(), one.topicId(), one.index());
         if (fetch.isFollower()) {
             return found;
@@ -168,6 +170,6 @@ final class FetchRound {
         return previous != null && FetchAccess.isDenied(previous.lookup()) && one.isOfTopicOf(previous.wanted())
                 ? previous.lookup()
                 : FetchAccess.visible(
-                        found, one, fetch.request(), fetch.services().image());
+                        found, one, request, fetch.services().image());
     }
 }

@@ -21,6 +21,10 @@ import io.highwater.controlplane.PartitionView;
 import io.highwater.controlplane.TopicView;
 import io.highwater.controlplane.access.Access;
 import io.highwater.controlplane.access.Authorizer;
+import io.highwater.controlplane.access.Caller;
+import io.highwater.controlplane.access.ClientRequest;
+import java.util.concurrent.atomic.AtomicReference;
+import org.apache.kafka.common.resource.ResourceType;
 import io.highwater.replication.InSyncReplicasProposal;
 import io.highwater.replication.health.FollowerLinks;
 import io.highwater.storage.damage.Damage;
@@ -375,6 +379,40 @@ class FetchHandlerTest {
                 .hasSize(3)
                 .containsOnly(Errors.TOPIC_AUTHORIZATION_FAILED.code());
         assertThat(asked).containsExactly(Access.toTopic(AclOperation.READ, "orders"));
+    }
+
+    @Test
+    void aFetchThatHasWaitedGetsNoRecordsIfItsRightWasRevokedMeanwhile() {
+        AtomicReference<Authorizer> state = new AtomicReference<>(Requests.allowing(access -> true));
+        Authorizer changing = new Authorizer() {
+            @Override
+            public Authorizer forOneRequest() {
+                return state.get();
+            }
+
+            @Override
+            public boolean allowsEverything(Caller caller) {
+                return false;
+            }
+
+            @Override
+            public boolean allows(ClientRequest request, Access access, boolean isAudited) {
+                return state.get().allows(request, access, isAudited);
+            }
+
+            @Override
+            public boolean allowsSome(ClientRequest request, AclOperation operation, ResourceType type) {
+                return state.get().allowsSome(request, operation, type);
+            }
+        };
+        FetchRequestData wanted = request(500, 1, want(0, 0));
+        var answer = handler.handle(Requests.request(ApiKeys.FETCH, 17, wanted, changing), wanted);
+
+        state.set(Requests.allowing(access -> false));
+        produce(0, "a");
+
+        assertThat(part((FetchResponseData) answer.result(), 0).errorCode())
+                .isEqualTo(Errors.TOPIC_AUTHORIZATION_FAILED.code());
     }
 
     @Test

@@ -116,6 +116,11 @@ public final class PrincipalAcls {
         return known;
     }
 
+    /** Frees what {@link #of} has made, and keeps nothing new. */
+    public void stopCaching() {
+        authorizers.policy().eviction().ifPresent(eviction -> eviction.setMaximum(0));
+    }
+
     private AclCache aclsOf(String principal) {
         AclCache ofAll = byPrincipal.getOrDefault(StandardAuthorizerData.WILDCARD_PRINCIPAL, NONE);
         AclCache own = byPrincipal.getOrDefault(principal, NONE);
