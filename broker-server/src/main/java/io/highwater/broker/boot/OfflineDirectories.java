@@ -25,10 +25,14 @@ import java.util.stream.Stream;
  * @param causes a sentence for each
  */
 public record OfflineDirectories(NodeSettings usable, Map<Path, String> causes) {
+    private static final String IF_NEW =
+            " (if its data are lost or the disk is new, run highwater format -c FILE --ignore-formatted)";
+
     /**
      * Looks at each directory, and leaves it as it is.
      *
-     * @param formats whether new directories are formatted before the start
+     * @param formats whether the operator asks for a format, which takes a missing or empty directory as new unless its
+     *     disk is not mounted
      * @throws StartRefusedException if none of several is left
      */
     public static OfflineDirectories of(NodeSettings settings, boolean formats) {
@@ -45,8 +49,7 @@ public record OfflineDirectories(NodeSettings usable, Map<Path, String> causes) 
         List<Path> usable =
                 all.stream().filter(each -> !causes.containsKey(each)).toList();
         if (usable.isEmpty() && !causes.isEmpty()) {
-            throw new StartRefusedException("no log directory is left: " + String.join("; ", causes.values())
-                    + ". Repair them, or create empty ones if they are lost");
+            throw new StartRefusedException("no log directory is left: " + String.join("; ", causes.values()));
         }
         return new OfflineDirectories(settings.withLogDirectories(usable), causes);
     }
@@ -76,9 +79,8 @@ public record OfflineDirectories(NodeSettings usable, Map<Path, String> causes) 
             } else if (!Files.notExists(directory.resolve(DirectoryIdentity.FILE_NAME))) {
                 tryDevice(directory);
             } else if (mountPoint != null) {
-                return whyNotNew(directory, mountPoint, formats || NodeFormat.formatsAtStart(settings))
-                        .map(what ->
-                                "the log directory " + directory + " " + what + " (a new disk needs highwater format)");
+                return whyNotNew(directory, mountPoint, settings, formats)
+                        .map(what -> "the log directory " + directory + " " + what);
             }
             return Optional.empty();
         } catch (IOException | UncheckedIOException e) {
@@ -96,11 +98,23 @@ public record OfflineDirectories(NodeSettings usable, Map<Path, String> causes) 
         }
     }
 
-    /** A new disk is mounted where the old one was, and has the directory or nothing at all. */
-    private static Optional<String> whyNotNew(Path directory, String mountPoint, boolean formats) throws IOException {
+    /**
+     * A new disk is mounted where the old one was, or below. Without a format it must also have the directory, or nothing
+     * at all.
+     */
+    private static Optional<String> whyNotNew(Path directory, String mountPoint, NodeSettings settings, boolean formats)
+            throws IOException {
         Path existing = DirectoryRights.nearestExisting(directory);
-        if (!KnownDirectories.mountPointOf(existing).equals(mountPoint)) {
-            return Optional.of("was on a disk at " + mountPoint + ", which is not mounted there");
+        String now = KnownDirectories.mountPointOf(existing);
+        if (!Path.of(now).startsWith(mountPoint)) {
+            return Optional.of("was on a disk at " + mountPoint + ", which is not mounted there (to use the disk at "
+                    + now + " instead, run highwater format -c FILE without other options)");
+        }
+        if (formats) {
+            return Optional.empty();
+        }
+        if (!now.equals(mountPoint)) {
+            return Optional.of("is on another disk, mounted at " + now + IF_NEW);
         }
         boolean isEmpty;
         try (Stream<Path> entries = Files.list(existing)) {
@@ -108,9 +122,9 @@ public record OfflineDirectories(NodeSettings usable, Map<Path, String> causes) 
         }
         boolean isBareDisk = isEmpty && existing.toRealPath().toString().equals(mountPoint);
         if (!isBareDisk && !existing.equals(directory)) {
-            return Optional.of("is missing");
+            return Optional.of("is missing" + IF_NEW);
         }
-        return isEmpty && !formats ? Optional.of("is empty") : Optional.empty();
+        return isEmpty && !NodeFormat.formatsAtStart(settings) ? Optional.of("is empty" + IF_NEW) : Optional.empty();
     }
 
     private static boolean isFormatted(Path directory) {

@@ -31,16 +31,18 @@ final class FormatCommand implements Command {
         String given = arguments.value(Option.CLUSTER_ID);
         String clusterId = given == null ? config.getString("highwater.cluster.id") : given;
         NodeSettings settings = Node.settings(config);
+        boolean skipsSome = false;
         if (arguments.has(Option.IGNORE_FORMATTED)) { // as scripts do before each start
             OfflineDirectories offline = OfflineDirectories.of(settings, true);
             offline.sentences().forEach(sentence -> out.println("warning: " + sentence));
             settings = offline.usable();
+            skipsSome = !offline.causes().isEmpty();
         }
         RootWarning.of(arguments.file(), settings.allDirectories()).ifPresent(out::println);
         try {
             if (arguments.has(Option.IGNORE_FORMATTED) && NodeFormat.isFormatted(settings)) {
                 NodeFormat.check(settings, clusterId);
-                out.println("All log directories are formatted already.");
+                out.println((skipsSome ? "All other" : "All") + " log directories are formatted already.");
                 return 0;
             }
             DirectoryRights.require(settings.allDirectories());

@@ -13,7 +13,12 @@ import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.extension.AnnotatedElementContext;
+import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.io.TempDirFactory;
 
 /** A node has run with the directories first and second, and the second is gone. */
 class OfflineDirectoriesTest {
@@ -34,7 +39,6 @@ class OfflineDirectoriesTest {
     @Test
     void itStaysOfflineAtEachStart() throws IOException {
         look(false).remember();
-        Broker.format(config());
 
         assertThat(second).doesNotExist();
         assertThat(look(false).causes().get(second)).contains("is missing");
@@ -57,6 +61,25 @@ class OfflineDirectoriesTest {
         settings.put("log.dirs", both);
 
         assertThat(look(false).causes()).isEmpty();
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void aDiskThatIsMountedOverTheOldPlaceIsNewAfterAFormat(@TempDir(factory = InMemory.class) Path disk)
+            throws IOException {
+        Files.writeString(first.resolve(KnownDirectories.FILE_NAME), disk + "=/");
+        settings.put("log.dirs", first + "," + disk);
+
+        assertThat(look(false).causes().get(disk)).contains("is on another disk", "--ignore-formatted");
+        assertThat(look(true).causes()).isEmpty();
+    }
+
+    private static final class InMemory implements TempDirFactory {
+        @Override
+        public Path createTempDirectory(AnnotatedElementContext element, ExtensionContext extension)
+                throws IOException {
+            return Files.createTempDirectory(Path.of("/dev/shm"), "highwater");
+        }
     }
 
     @Test
@@ -88,7 +111,7 @@ class OfflineDirectoriesTest {
         look(false).remember();
         FileTree.delete(disks);
 
-        assertThatThrownBy(() -> Broker.format(config())).hasMessageContainingAll("a is missing", "b is missing");
+        assertThatThrownBy(() -> look(false)).hasMessageContainingAll("a is missing", "b is missing");
         assertThat(disks).doesNotExist();
 
         Files.createDirectories(disks.resolve("a"));
