@@ -1,13 +1,17 @@
 package io.highwater.broker.cli;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.broker.boot.HighwaterMain;
 import io.highwater.itests.rig.Clients;
 import io.highwater.itests.rig.ShortLivedJvm;
+import io.highwater.storage.system.FileRules;
 import io.highwater.testkit.HighwaterTestCluster;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -22,6 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
 class OtherLocaleIT {
     @TempDir
     Path directory;
+
+    private Map<String, String> variables = Map.of();
 
     @Test
     void aNodeWritesTheUsualNamesAndLogsBesideItsJson() throws IOException {
@@ -51,6 +57,32 @@ class OtherLocaleIT {
         assertThat(run(UsersTest.class)).contains("1 record, " + '\u0667');
     }
 
+    @Test
+    void jsonSurvivesEachCodePageOfPowerShellAndStaysReadableElsewhere() throws IOException {
+        String text = "Grüße, 5 €, 注文 \ud83d\ude00 \u0085\u2028\\é";
+        String line = new JsonObject(
+                        Map.of("key", text, "value", text, "headers", List.of(Map.of("key", text, "value", text))))
+                .encode();
+        Path file = Files.writeString(directory.resolve("lines"), line);
+        try (HighwaterTestCluster cluster = HighwaterTestCluster.builder().start()) {
+            String servers = "--bootstrap-server=" + cluster.bootstrapServers();
+            String[] consume = {"consume", "letters", "--json", servers};
+            assertThat(CommandRun.of("produce", "letters", file.toString(), "--json", servers)
+                            .exitCode())
+                    .isZero();
+
+            String usual = run(HighwaterMain.class, consume);
+            variables = Map.of("PSModulePath", "modules");
+            byte[] piped = run(HighwaterMain.class, consume).getBytes(UTF_8);
+
+            assertThat(usual.contains("Grüße")).isEqualTo(!FileRules.OF_WINDOWS);
+            for (String page : List.of("IBM437", "IBM850", "windows-1252", "windows-31j", "GBK", "UTF-8")) {
+                byte[] passedOn = new String(piped, Charset.forName(page)).getBytes(US_ASCII);
+                assertThat(new JsonObject(new String(passedOn, UTF_8))).as(page).isEqualTo(new JsonObject(usual));
+            }
+        }
+    }
+
     /** Stands for a test of an application. */
     public static final class UsersTest {
         private UsersTest() {}
@@ -75,6 +107,8 @@ class OtherLocaleIT {
                 .redirectOutput(directory.resolve("out").toFile())
                 .redirectError(directory.resolve("err").toFile());
         builder.environment().put("LC_ALL", "C.UTF-8");
+        builder.environment().remove("PSModulePath");
+        builder.environment().putAll(variables);
         Process process = builder.start();
         try {
             process.onExit().orTimeout(2, TimeUnit.MINUTES).join();

@@ -6,9 +6,11 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.highwater.coordination.history.Phrases;
@@ -38,6 +40,7 @@ final class JsonLines {
                             .build())
                     .build())
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+    private static final ObjectWriter ASCII = MAPPER.writer().with(JsonWriteFeature.ESCAPE_NON_ASCII);
 
     private static final Set<String> FIELDS =
             Set.of("topic", "partition", "offset", "timestamp", "transaction", "key", "value", "headers", "cut");
@@ -50,7 +53,8 @@ final class JsonLines {
         return BEGINNING.matcher(line).lookingAt();
     }
 
-    static String write(ConsumerRecord<byte[], byte[]> record) {
+    /** The line means the same either way, but only ASCII is the same in each code page. */
+    static String write(ConsumerRecord<byte[], byte[]> record, boolean inAscii) {
         ObjectNode line = MAPPER.createObjectNode()
                 .put("topic", record.topic())
                 .put("partition", record.partition())
@@ -62,7 +66,11 @@ final class JsonLines {
         for (Header header : record.headers()) {
             put(headers.addObject().put("key", header.key()), "value", header.value());
         }
-        return line.toString();
+        try {
+            return inAscii ? ASCII.writeValueAsString(line) : line.toString();
+        } catch (JsonProcessingException e) {
+            throw new IllegalStateException("a tree of texts and numbers cannot be written", e);
+        }
     }
 
     /** Fails with what is wrong with the line. */

@@ -43,7 +43,8 @@ public enum LineFormat {
             printPart(record.key(), out, isTerminal);
             out.write('\t');
         }
-        printPart(this == JSON ? JsonLines.write(record).getBytes(UTF_8) : record.value(), out, isTerminal);
+        boolean inAscii = Shell.RECODES_OUTPUT && !isTerminal;
+        printPart(this == JSON ? JsonLines.write(record, inAscii).getBytes(UTF_8) : record.value(), out, isTerminal);
         out.write('\n');
     }
 
