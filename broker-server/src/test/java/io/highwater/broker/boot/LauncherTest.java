@@ -338,7 +338,9 @@ class LauncherTest {
 
         assertThat(bash(run + "start")).doesNotContain("fetching", "target/tools");
         assertThat(bash(run + "kafka-topics.sh --list")).contains("fetching").endsWith("kafka-topics.sh --list");
-        assertThat(bash(run + "kafka-acls")).contains("target/tools/lib/*").doesNotContain("fetching");
+        assertThat(bash(run + "kafka-acls")).contains("target/tools/lib/*").doesNotContain("fetching", "find:");
+        assertThat(bash("touch -t 203701010000 console/pom.xml; " + run + "kafka-acls"))
+                .contains("fetching");
     }
 
     @Test
