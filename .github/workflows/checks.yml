@@ -57,7 +57,7 @@ jobs:
     runs-on: ubuntu-24.04
     container:
       image: debian:12
-      options: --privileged --init
+      options: --privileged --init --cgroupns=private
     timeout-minutes: 60
     strategy:
       fail-fast: false

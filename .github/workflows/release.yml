@@ -18,7 +18,7 @@ jobs:
     runs-on: ubuntu-24.04
     container:
       image: debian:12
-      options: --privileged --init
+      options: --privileged --init --cgroupns=private
     timeout-minutes: 60
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git

@@ -28,10 +28,16 @@ isolate() { # MAX_SECONDS FOLDER
 }
 
 keep_changes_in_memory() { # FOLDER...: without the first slash
-    local folder layer
+    local folder layer mounted
     for folder in "$@"; do
         layer=$work/layers/$folder
         mkdir -p "$layer"/{upper,work}
+        # An overlay hides mounts, such as the /etc/hosts of a container.
+        while IFS= read -r mounted; do
+            if [[ $mounted == "/$folder"/* && -f $mounted ]]; then
+                (cd "/$folder" && cp -a --parents "${mounted#"/$folder/"}" "$layer/upper")
+            fi
+        done < <(findmnt -lno TARGET)
         mount -t overlay -o "lowerdir=/$folder,upperdir=$layer/upper,workdir=$layer/work" overlay "/$folder"
     done
 }

@@ -1,6 +1,7 @@
 package io.highwater.harness;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,6 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -105,6 +107,31 @@ class CiScriptsTest {
         assertThat(printed)
                 .hasSize(exitCode)
                 .allMatch(line -> line.endsWith("fills: Assumption failed: no mount here"));
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void theTestsOfAReleaseSeeTheMountedFilesOfAContainerAndLeaveThemUnchanged() throws IOException {
+        Process probe = new ProcessBuilder("unshare", "--mount", "true").start();
+        assumeTrue(probe.onExit().join().exitValue() == 0, "only root can mount");
+        String script = """
+                . ../packaging/tests/common.bash
+                mount -t tmpfs work "$0"
+                work=$0/work
+                cd "$0"
+                mkdir -p work etc/inner
+                touch etc/inner/hosts
+                echo localhost > mounted
+                mount --bind mounted etc/inner/hosts
+                keep_changes_in_memory "${0#/}/etc"
+                echo more >> etc/inner/hosts
+                cat etc/inner/hosts mounted
+                """;
+        String root =
+                Files.createDirectory(directory.resolve("root")).toRealPath().toString();
+
+        assertThat(run(new ProcessBuilder("unshare", "--mount", "bash", "-c", script, root), 0))
+                .containsExactly("localhost", "more", "localhost");
     }
 
     private List<String> subjectsOf(List<String> files) throws IOException {
