@@ -3,6 +3,7 @@ package io.highwater.broker.replicas;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.highwater.broker.partition.AppendOutcome;
 import io.highwater.broker.partition.Batches;
@@ -14,6 +15,7 @@ import io.highwater.storage.compaction.CleaningPace;
 import io.highwater.storage.compaction.DirtyRange;
 import io.highwater.storage.damage.KnownDamage;
 import io.highwater.storage.producer.VerificationGuards;
+import io.highwater.storage.system.FileRules;
 import io.highwater.storage.validation.ValidationBudget;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -146,6 +148,7 @@ class CompactionTest {
 
     @Test
     void aFullDiskEndsItAndNothingElse() throws Exception {
+        assumeFalse(FileRules.OF_WINDOWS, "Windows renames no directory with open files");
         Path full = dir(FAILS_AS_FULL);
         try (TestNode node = compactedTopic(full)) {
             String last = fill(node, 40);

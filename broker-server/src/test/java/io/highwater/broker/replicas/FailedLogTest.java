@@ -3,6 +3,7 @@ package io.highwater.broker.replicas;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.highwater.broker.disk.DiskWorkers;
 import io.highwater.broker.partition.AppendOutcome;
@@ -12,6 +13,7 @@ import io.highwater.controlplane.PartitionView;
 import io.highwater.storage.dir.FileTree;
 import io.highwater.storage.dir.PartitionMetadata;
 import io.highwater.storage.producer.VerificationGuards;
+import io.highwater.storage.system.FileRules;
 import io.highwater.storage.validation.ValidationBudget;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
@@ -309,6 +311,7 @@ class FailedLogTest {
     }
 
     private void loseFiles() throws IOException {
+        assumeFalse(FileRules.OF_WINDOWS, "Windows renames no directory with open files");
         Files.move(files, base.resolve("away"));
         assertThat(produce("orders").error()).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
     }

@@ -3,6 +3,7 @@ package io.highwater.broker.replicas;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.highwater.broker.partition.AppendOutcome;
@@ -19,6 +20,7 @@ import io.highwater.replication.LeaderAnswer;
 import io.highwater.storage.log.AppendOrigin;
 import io.highwater.storage.producer.VerificationGuards;
 import io.highwater.storage.segment.AbortedTxn;
+import io.highwater.storage.system.FileRules;
 import io.highwater.storage.validation.ValidationBudget;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -357,6 +359,7 @@ class FullDiskTest {
 
     /** The directory of the replica cannot be renamed, since it is not there for as long as that is tried. */
     private void removeWithoutRoom(TestNode node, Runnable removal) throws Exception {
+        assumeFalse(FileRules.OF_WINDOWS, "Windows renames no directory with open files");
         CountDownLatch gate = node.keepDiskBusy();
         removal.run();
         Path replica = dir(FAILS_AS_FULL).resolve("orders-0");

@@ -2,6 +2,7 @@ package io.highwater.broker.replicas;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.highwater.broker.partition.AppendOutcome;
 import io.highwater.broker.partition.Batches;
@@ -13,6 +14,7 @@ import io.highwater.storage.damage.Damage;
 import io.highwater.storage.damage.SegmentReader;
 import io.highwater.storage.producer.VerificationGuards;
 import io.highwater.storage.segment.SegmentFiles;
+import io.highwater.storage.system.FileRules;
 import io.highwater.storage.validation.ValidationBudget;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -435,6 +437,7 @@ class ReplicaMovesTest {
 
     @Test
     void aMoveWhoseOriginalVanishesKeepsWhatItHasCopied() throws Exception {
+        assumeFalse(FileRules.OF_WINDOWS, "Windows renames no directory with open files");
         try (TestNode node = new TestNode(dir("a"), dir("b"))) {
             node.configure("orders", Map.of("internal.segment.bytes", "4096"));
             node.create("orders", 1, node.partitions.directories().get(0).id());

@@ -5,9 +5,11 @@ import static io.highwater.testkit.PartitionCondition.inSyncReplicas;
 import static io.highwater.testkit.PartitionCondition.leader;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.highwater.itests.rig.Clients;
 import io.highwater.itests.rig.ControlPlanes;
+import io.highwater.storage.system.FileRules;
 import io.highwater.testkit.HighwaterTestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 class DirectoriesIT {
     @Test
     void onlyThePartitionsOfAFailedDirectoryGetAnotherLeader(@TempDir Path temporary) throws Exception {
+        assumeFalse(FileRules.OF_WINDOWS, "Windows renames no directory with open files");
         Path kept = temporary.resolve("kept");
         Path lost = temporary.resolve("lost");
         try (HighwaterTestCluster cluster = HighwaterTestCluster.builder()

@@ -3,9 +3,11 @@ package io.highwater.storage.dir;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.highwater.storage.dir.DirectoryRefusedException.Reason;
+import io.highwater.storage.system.FileRules;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -265,6 +267,7 @@ class LogDirectoryTest extends LogDirectoryFixture {
 
     @Test
     void aFileInPlaceOfTheDirectoryFailsTheLookAtItsRoom(@TempDir Path parent) throws Exception {
+        assumeFalse(FileRules.OF_WINDOWS, "Windows renames no directory with open files");
         Path path = parent.resolve("logs");
         try (LogDirectory replaced =
                 LogDirectory.openAll(List.of(path), 1, null).get(0)) {

@@ -2,6 +2,7 @@ package io.highwater.broker.replicas.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.highwater.broker.partition.Batches;
 import io.highwater.broker.partition.Partition;
@@ -13,6 +14,7 @@ import io.highwater.storage.damage.SegmentReader;
 import io.highwater.storage.dir.AsideFiles;
 import io.highwater.storage.log.BackgroundTasks;
 import io.highwater.storage.producer.VerificationGuards;
+import io.highwater.storage.system.FileRules;
 import io.highwater.storage.validation.ValidationBudget;
 import java.io.File;
 import java.io.IOException;
@@ -263,6 +265,7 @@ class ReplicaRepairTest implements PeerLog, PartitionEvents {
 
     @Test
     void aFullDiskDelaysTheRepairAndNothingElse() throws Exception {
+        assumeFalse(FileRules.OF_WINDOWS, "Windows renames no directory with open files");
         byte[] damaged = damage(2, 7);
         Path replica = first.resolve("orders-0");
         meanwhile = () -> Files.move(replica, base.resolve("aside"));
