@@ -59,7 +59,9 @@ enum CommandTable {
             new Row(ADD_SCRAM, "a first user, as SCRAM-SHA-512=[name=NAME,password=PASSWORD]; can be repeated"),
             new Row(RELEASE_VERSION, "the feature levels of this Kafka release, such as 4.3; by default the newest"),
             new Row(FEATURE, "one feature level; can be repeated"),
-            new Row(IGNORE_FORMATTED, "skip directories that are formatted for this cluster, unusable, or on a disk that is not mounted")),
+            new Row(
+                    IGNORE_FORMATTED,
+                    "skip directories that are formatted for this cluster, unusable, or on a disk that is not mounted")),
     DOCTOR(
             "",
             "check that a stopped node would start, or that Highwater can take over a running Kafka cluster; of running Highwater nodes, list what is wrong now",

@@ -109,7 +109,8 @@ class NewDiskTest {
         }
 
         assertThat(adviceAbout(fresh)).isEmpty();
-        assertThat(Files.exists(fresh.resolve("meta.properties")) || step == Step.WHAT_A_START_ADVISES).isTrue();
+        assertThat(Files.exists(fresh.resolve("meta.properties")) || step == Step.WHAT_A_START_ADVISES)
+                .isTrue();
         assertThat(look().usable().logDirectories()).containsExactly(first, fresh);
         assertThat(unmounted).isEmptyDirectory();
         assertThat(first.resolve("meta.properties")).hasContent(identity);
@@ -166,7 +167,8 @@ class NewDiskTest {
         String logDirs =
                 String.join(",", directories.stream().map(NewDiskTest::text).toList());
         Files.writeString(
-                root.resolve("settings"), String.join("\n", BASE, kind.settings, "log.dirs=" + logDirs, String.join("\n", more)));
+                root.resolve("settings"),
+                String.join("\n", BASE, kind.settings, "log.dirs=" + logDirs, String.join("\n", more)));
     }
 
     private static String text(Path path) {
