@@ -146,6 +146,8 @@
         <module>testkit/spring</module>
       </modules>
       <properties>
+        <!-- Here, because PowerShell would split the option at its dot. -->
+        <maven.test.skip>true</maven.test.skip>
         <maven.install.skip>true</maven.install.skip>
         <altDeploymentRepository>staging::file:${maven.multiModuleProjectDirectory}/target/staging</altDeploymentRepository>
       </properties>
