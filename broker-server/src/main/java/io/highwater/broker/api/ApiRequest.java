@@ -97,7 +97,16 @@ public record ApiRequest(
     /** The same request after a wait that its client may make as long as it likes. */
     public ApiRequest withNewestAcls() {
         return new ApiRequest(
-                api, header, body, sizeBytes, client, arrivalNanos, onDoneWithRecords, whenFollowed, whenAbandoned, memory);
+                api,
+                header,
+                body,
+                sizeBytes,
+                client,
+                arrivalNanos,
+                onDoneWithRecords,
+                whenFollowed,
+                whenAbandoned,
+                memory);
     }
 
     @Override

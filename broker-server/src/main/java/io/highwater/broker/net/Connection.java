@@ -364,7 +364,12 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
             }
         }
         InFlightRequest inFlight = new InFlightRequest(
-                this, request, decoded.cost(), nowNanos, request.refersToFrame() ? decoded.frame() : null, decoded.write());
+                this,
+                request,
+                decoded.cost(),
+                nowNanos,
+                request.refersToFrame() ? decoded.frame() : null,
+                decoded.write());
         if (!request.refersToFrame()) {
             decoded.frame().release();
         }

@@ -120,7 +120,8 @@ class TlsListenerTest {
         return (SSLSocket) context(certificates, of).getSocketFactory().createSocket(plain, host, network.port, true);
     }
 
-    static SSLContext context(TestCertificates certificates, @Nullable TestCertificate own) throws IOException, GeneralSecurityException {
+    static SSLContext context(TestCertificates certificates, @Nullable TestCertificate own)
+            throws IOException, GeneralSecurityException {
         TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
         KeyStore authorities = KeyStore.getInstance("PKCS12");
         authorities.load(null, null);
@@ -391,8 +392,8 @@ class TlsListenerTest {
     @Test
     void bytesThatAreNotEncryptedCloseTheConnection() throws Exception {
         Socket plain = new Socket(InetAddress.getLoopbackAddress(), network.port);
-        SSLSocket socket =
-                (SSLSocket) context(certificates, alice).getSocketFactory().createSocket(plain, "localhost", network.port, true);
+        SSLSocket socket = (SSLSocket)
+                context(certificates, alice).getSocketFactory().createSocket(plain, "localhost", network.port, true);
         WireClient client = network.add(new WireClient(socket));
         assertThat(principal(client)).isNotNull();
 

@@ -24,9 +24,9 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.BrokerRegistration;
+import org.apache.kafka.metadata.ControllerRegistration;
 import org.apache.kafka.metadata.PartitionRegistration;
 import org.apache.kafka.metadata.Replicas;
-import org.apache.kafka.metadata.ControllerRegistration;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -176,7 +176,8 @@ final class KRaftImage implements ClusterImage {
     @Override
     public boolean hasReplica(Uuid topicId, int index, int brokerId) {
         TopicImage topic = image.topics().getTopic(topicId);
-        PartitionRegistration partition = topic == null ? null : topic.partitions().get(index);
+        PartitionRegistration partition =
+                topic == null ? null : topic.partitions().get(index);
         return partition != null && Replicas.contains(partition.replicas, brokerId);
     }
 

@@ -45,7 +45,9 @@ record Release(String name) {
 
     /** Those from 0.8 on. */
     static List<Release> withSeveralDirectories() throws IOException {
-        return all().stream().filter(release -> release.has(SeveralDirectories.FIRST)).toList();
+        return all().stream()
+                .filter(release -> release.has(SeveralDirectories.FIRST))
+                .toList();
     }
 
     boolean has(String file) {

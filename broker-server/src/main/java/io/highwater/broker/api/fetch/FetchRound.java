@@ -1,7 +1,7 @@
 package io.highwater.broker.api.fetch;
 
-import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.api.AbortSearches;
+import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.api.fetch.PartitionFetch.Status;
 import io.highwater.broker.partition.Isolation;
 import io.highwater.broker.partition.Partition;
@@ -169,7 +169,6 @@ final class FetchRound {
         PartitionFetch previous = position == 0 ? null : partitions.get(position - 1);
         return previous != null && FetchAccess.isDenied(previous.lookup()) && one.isOfTopicOf(previous.wanted())
                 ? previous.lookup()
-                : FetchAccess.visible(
-                        found, one, request, fetch.services().image());
+                : FetchAccess.visible(found, one, request, fetch.services().image());
     }
 }
