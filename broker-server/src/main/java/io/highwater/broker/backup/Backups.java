@@ -113,7 +113,9 @@ public final class Backups {
         if (store != null) {
             store.close();
         }
-        var unused = worker.awaitTermination(5, TimeUnit.SECONDS);
+        if (!worker.awaitTermination(5, TimeUnit.SECONDS)) {
+            LOG.warn("A step of a backup has not ended after 5 s; the broker stops without it");
+        }
     }
 
     private static String nameIn(DescribeConfigsRequestData body) {

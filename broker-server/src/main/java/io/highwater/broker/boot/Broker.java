@@ -64,6 +64,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -94,6 +95,9 @@ public final class Broker {
 
     /** The same if there is no other broker. Only matters if the controller does not respond. */
     private static final long LEAVE_ALONE_WAIT_MS = 2_000;
+
+    /** Max time that a stop waits for the response to this broker's registration. */
+    private static final long REGISTRATION_WAIT_MS = 2_000;
 
     /** From Java 22 on, zstd needs half a second to load. That should delay neither a start nor a later request. */
     private static final long CODECS_AFTER_MS = 5_000;
@@ -364,8 +368,8 @@ public final class Broker {
     }
 
     private NodeParts buildNode(NodeSettings settings, NodeIdentity identity) {
-        Metrics metrics = new Metrics(config.nodeId(), Dialects.of(config.getList("highwater.metrics.dialects")));
         Vertx vertx = startVertx();
+        Metrics metrics = new Metrics(config.nodeId(), Dialects.of(config.getList("highwater.metrics.dialects")));
         steps.done("metrics", metrics::close);
         LoopMetrics loops = new LoopMetrics(new EventLoops(vertx).executors());
         metrics.add(loops);
@@ -425,10 +429,12 @@ public final class Broker {
                     powerLossMs, PowerLossFile.onStart(path, PageCacheIdentity.of(path), Clock.SYSTEM.wallMs()));
         }
         long previousEpoch = broker.follow(directories);
+        steps.done("opening the logs", broker::cancelLoading);
         readiness.setNotReady("it is looking for its controller");
+        CompletionStage<Long> registered = lifecycle.register(previousEpoch, powerLossMs);
+        steps.done("the registration", () -> awaitEpoch(registered, previousEpoch), () -> {});
         waits.starting(
-                () -> "a controller to register this broker within initial.broker.registration.timeout.ms",
-                lifecycle.register(previousEpoch, powerLossMs));
+                () -> "a controller to register this broker within initial.broker.registration.timeout.ms", registered);
         waits.starting(
                 () -> "the metadata log to be read from offset %d to %d"
                         .formatted(node.controlPlane().image().offset(), lifecycle.brokerEpoch()),
@@ -449,6 +455,21 @@ public final class Broker {
                 "BROKER_FENCED",
                 "this broker's session with the controller",
                 () -> lifecycle.fenced() ? "the controller has fenced it" : null);
+    }
+
+    /**
+     * The controller may have accepted a registration that it has not answered yet. It believes the marker of a clean stop
+     * only with that registration's epoch. Without the answer, the marker keeps the previous one.
+     */
+    private void awaitEpoch(CompletionStage<Long> registered, long previousEpoch) {
+        try {
+            if (previousEpoch >= 0) {
+                waits.stopping(
+                        () -> "the registration", registered.exceptionally(refused -> -1L), REGISTRATION_WAIT_MS);
+            }
+        } catch (IOException e) {
+            LOG.info("stopping without a registration: {}", Reason.of(e));
+        }
     }
 
     /**
@@ -477,8 +498,9 @@ public final class Broker {
     private List<LogDirectory> openDirectories(List<Path> paths) throws DirectoryRefusedException {
         List<LogDirectory> directories = LogDirectory.openAll(paths, config.nodeId(), config.getString(CLUSTER_ID));
         for (LogDirectory directory : directories) {
-            steps.done("use of " + directory, directory::close);
+            steps.add("use of " + directory, directory::close);
         }
+        stopRequest.checkWhileStarting();
         return directories;
     }
 

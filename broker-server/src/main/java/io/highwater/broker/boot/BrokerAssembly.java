@@ -134,6 +134,10 @@ final class BrokerAssembly {
         return partitions.loaded();
     }
 
+    void cancelLoading() {
+        partitions.cancelLoading();
+    }
+
     StopNotice stopNotice() {
         return stopNotice;
     }

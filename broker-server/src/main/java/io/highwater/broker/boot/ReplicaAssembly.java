@@ -113,7 +113,7 @@ final class ReplicaAssembly {
                 recovery,
                 cause -> stopRequest.byFault("no log directory can be used any more: " + cause, null));
         measurePartitions();
-        steps.done("partitions", () -> partitions.close(controlPlane.lifecycle().brokerEpoch()), partitions::abandon);
+        steps.done("partitions", () -> closePartitions(stopRequest), partitions::abandon);
         healthWatch = createHealthWatch(fetchers, status, steps);
         maintainLogsOnceLoaded(scrubber, steps);
     }
@@ -221,6 +221,12 @@ final class ReplicaAssembly {
                 counted,
                 coordinators::onRepaired,
                 () -> controlPlane.lifecycle().brokerEpoch());
+    }
+
+    private void closePartitions(StopRequest stopRequest) {
+        if (!partitions.close(node.controlPlane().lifecycle().brokerEpoch())) {
+            stopRequest.onTimeout("the logs have not closed in time");
+        }
     }
 
     private void measurePartitions() {

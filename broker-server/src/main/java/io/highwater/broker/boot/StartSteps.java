@@ -65,9 +65,18 @@ final class StartSteps {
      * @param abandon how to end it in a simulated crash
      */
     void done(String name, Undo undo, Undo abandon) {
-        done.push(new Step(name, undo, abandon));
-        LOG.debug("started {}, {} ms after the begin of the start", name, millisSince(startNanos));
+        add(new Step(name, undo, abandon));
         stopRequest.checkWhileStarting();
+    }
+
+    /** As {@link #done(String, Undo)}, for one of several steps that were completed together: it ends no start. */
+    void add(String name, Undo undo) {
+        add(new Step(name, undo, undo));
+    }
+
+    private void add(Step step) {
+        done.push(step);
+        LOG.debug("started {}, {} ms after the begin of the start", step.name, millisSince(startNanos));
     }
 
     /** Undoes all steps, the last one first. Failures are logged. Blocks. Idempotent. */
@@ -99,6 +108,7 @@ final class StartSteps {
             waits.stopping(() -> stopping + " to stop", undone, MAX_STOP_MS);
         } catch (IOException e) {
             LOG.error("the node has not stopped cleanly: {}", Reason.of(e), e);
+            stopRequest.onTimeout(Reason.of(e));
         } finally {
             if (interrupted) {
                 Thread.currentThread().interrupt();

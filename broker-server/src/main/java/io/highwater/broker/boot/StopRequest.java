@@ -62,6 +62,13 @@ public final class StopRequest {
         thread.start();
     }
 
+    /** The stop has given up a wait for the logs, or for all its steps. It has then failed, also after a signal. */
+    synchronized void onTimeout(String sentence) {
+        if (fault == null) {
+            fault = sentence;
+        }
+    }
+
     /** Whether the broker has broken down. */
     public boolean isBroken() {
         return broken.get();
@@ -93,7 +100,7 @@ public final class StopRequest {
         }
     }
 
-    /** 1 after a fatal error, otherwise 0. */
+    /** 1 after a fatal error or a stop that has timed out, otherwise 0. */
     public int exitCode() {
         return fault == null ? 0 : 1;
     }

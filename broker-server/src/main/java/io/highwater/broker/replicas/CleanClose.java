@@ -6,14 +6,21 @@ import io.highwater.broker.replicas.recovery.Recoveries;
 import io.vertx.core.Future;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Closes all logs and writes the checkpoints, in such an order that the next start needs no recovery. */
+/**
+ * Closes all logs and writes the checkpoints, in such an order that the next start needs no recovery. Logs that the start
+ * has not loaded stay as the last stop has left them, so their directory is marked as clean only if it was. Nor is it
+ * marked after a failure, or if a wait has timed out.
+ */
 final class CleanClose {
     private static final Logger LOG = LoggerFactory.getLogger(CleanClose.class);
     private static final long CLOSE_WAIT_SECONDS = 300;
@@ -30,7 +37,34 @@ final class CleanClose {
         this.disk = shared.partitions().disk();
     }
 
-    void close(long brokerEpoch) {
+    /** For a broker that applies no image any more. Returns false if a wait has timed out. */
+    boolean close(long brokerEpoch) {
+        boolean hasEnded = true;
+        for (DataDirectory directory : stopReplicas()) {
+            try {
+                closeLogs(directory);
+                mark(directory, brokerEpoch);
+            } catch (IOException | RuntimeException | TimeoutException e) {
+                hasEnded &= !(e instanceof TimeoutException);
+                LOG.error("Log directory {} was not closed in order; its logs will be recovered", directory, e);
+            }
+        }
+        return hasEnded;
+    }
+
+    /** For logs that may still be in use: only stores their offsets for the recovery. What hangs may hold a replica's lock. */
+    void giveUp() {
+        for (DataDirectory directory : directories.all()) {
+            try {
+                directory.checkpoints().writeAll();
+            } catch (IOException e) {
+                LOG.error("The checkpoints of log directory {} were not written", directory, e);
+            }
+        }
+    }
+
+    /** Returns the directories that work. */
+    private List<DataDirectory> stopReplicas() {
         List<DataDirectory> online =
                 directories.all().stream().filter(DataDirectory::isOnline).toList();
         for (DataDirectory directory : online) {
@@ -38,39 +72,59 @@ final class CleanClose {
                 partition.stop(Errors.NOT_LEADER_OR_FOLLOWER);
             }
         }
-        for (DataDirectory directory : online) {
-            try {
-                close(directory, brokerEpoch);
-            } catch (IOException | RuntimeException | TimeoutException e) {
-                LOG.error("Log directory {} was not closed in order; its logs will be recovered", directory, e);
-            }
-        }
+        return online;
     }
 
-    private void close(DataDirectory directory, long brokerEpoch) throws IOException, TimeoutException {
+    private void closeLogs(DataDirectory directory) throws IOException, TimeoutException {
         directory.checkpoints().writeHighWatermarks();
-        work.ended().await(CLOSE_WAIT_SECONDS, TimeUnit.SECONDS); // it may open another log
-        List<Future<?>> closing = new ArrayList<>();
-        for (Partition partition : directory.partitions()) {
-            partition.stop(Errors.NOT_LEADER_OR_FOLLOWER);
-            closing.add(disk.run(partition.maintenance()::close));
-        }
         try {
+            work.ended().await(CLOSE_WAIT_SECONDS, TimeUnit.SECONDS); // it may open another log
+            List<Future<?>> closing = new ArrayList<>();
+            for (Partition partition : directory.partitions()) {
+                partition.stop(Errors.NOT_LEADER_OR_FOLLOWER);
+                closing.add(disk.run(partition.maintenance()::close));
+            }
             Future.join(closing).await(CLOSE_WAIT_SECONDS, TimeUnit.SECONDS);
         } finally {
             // If one log cannot be closed, the next start must still not recover the others.
             directory.checkpoints().writeRecoveryPoints();
             directory.checkpoints().writeLogStarts();
         }
+    }
+
+    private void mark(DataDirectory directory, long brokerEpoch) throws IOException {
+        boolean isLoaded = directory.checkpoints().areAllLoaded();
+        if (!isLoaded && !directory.isClean()) {
+            return; // the next start goes on with the recovery
+        }
+        if (!directory.isOnline()) {
+            throw new IOException("it has failed meanwhile");
+        }
         if (directory.hasUncleanLogs()) {
             throw new IOException("it holds logs that were not closed in order before and could not be opened since");
         }
-        directory.caughtUpTimes().write(directory.partitions());
-        directory
-                .inDoubt()
-                .write(directory.partitions().stream()
-                        .filter(recoveries::mayLackRecords)
-                        .toList());
-        directory.files().markCleanShutdown(brokerEpoch);
+        if (isLoaded) {
+            directory.caughtUpTimes().write(directory.partitions());
+        }
+        directory.inDoubt().write(logsInDoubt(directory, isLoaded));
+        directory.markClean(brokerEpoch);
+    }
+
+    /** With their log end offsets. A log that this process has not opened stays in doubt if it was. */
+    private Map<TopicPartition, Long> logsInDoubt(DataDirectory directory, boolean isLoaded) {
+        Map<TopicPartition, Long> before = directory.inDoubt().atStart();
+        Map<TopicPartition, Long> inDoubt = isLoaded ? new HashMap<>() : new HashMap<>(before);
+        directory.closedLogs().forEach((replica, known) -> {
+            if (recoveries.mayLackRecords(replica)
+                    || (!known.wasOpen() && before.containsKey(replica.topicPartition()))) {
+                inDoubt.put(replica.topicPartition(), known.recoveryPoint());
+            }
+        });
+        for (Partition partition : directory.partitions()) {
+            if (recoveries.mayLackRecords(partition)) {
+                inDoubt.put(partition.topicPartition(), partition.logEndOffset());
+            }
+        }
+        return inDoubt;
     }
 }

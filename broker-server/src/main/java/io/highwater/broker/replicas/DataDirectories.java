@@ -29,6 +29,11 @@ final class DataDirectories {
         return all;
     }
 
+    /** Whether the start has been through all logs of all directories. */
+    boolean areLoaded() {
+        return all.stream().allMatch(directory -> directory.checkpoints().areAllLoaded());
+    }
+
     void leaveOut(List<Path> unusable) {
         leftOut = List.copyOf(unusable);
     }

@@ -12,6 +12,7 @@ import io.highwater.broker.replicas.recovery.CaughtUpTimes;
 import io.highwater.broker.replicas.recovery.LogsInDoubt;
 import io.highwater.storage.codec.CodecUnavailableException;
 import io.highwater.storage.dir.AsideFiles;
+import io.highwater.storage.dir.CleanShutdown;
 import io.highwater.storage.dir.DirectoryIdentity;
 import io.highwater.storage.dir.LogDirectory;
 import io.highwater.storage.dir.ReplacedLogs;
@@ -52,8 +53,8 @@ final class DataDirectory implements ReplicaDirectory {
     private final LogDirectory files;
     private final Uuid id;
 
-    /** Whether the previous process has closed its logs cleanly. */
-    private final boolean clean;
+    /** Null unless the previous process has closed its logs cleanly. */
+    private final @Nullable CleanShutdown lastStop;
 
     private final PartitionServices services;
     private final OpenSegments openSegments;
@@ -83,7 +84,7 @@ final class DataDirectory implements ReplicaDirectory {
      */
     DataDirectory(
             LogDirectory files,
-            boolean clean,
+            @Nullable CleanShutdown lastStop,
             ReplicaServices shared,
             Consumer<Throwable> onOffline,
             Consumer<Partition> onLogFailed) {
@@ -94,7 +95,7 @@ final class DataDirectory implements ReplicaDirectory {
         }
         this.files = files;
         this.id = directoryId;
-        this.clean = clean;
+        this.lastStop = lastStop;
         this.services = shared.partitions();
         this.openSegments = shared.openSegments();
         this.onOffline = onOffline;
@@ -128,7 +129,19 @@ final class DataDirectory implements ReplicaDirectory {
     }
 
     boolean isClean() {
-        return clean;
+        return lastStop != null;
+    }
+
+    /**
+     * Writes the marker of a clean shutdown, unless it is still there.
+     *
+     * @param brokerEpoch -1 if this process has not registered. The controller then still has the last stop's
+     */
+    void markClean(long brokerEpoch) throws IOException {
+        long epoch = brokerEpoch < 0 && lastStop != null ? lastStop.brokerEpoch() : brokerEpoch;
+        if (!new CleanShutdown(epoch).equals(CleanShutdown.read(files.path()))) {
+            files.markCleanShutdown(epoch);
+        }
     }
 
     boolean isOnline() {
@@ -176,6 +189,11 @@ final class DataDirectory implements ReplicaDirectory {
     @Nullable
     ClosedLog closedLog(TopicIdPartition replica) {
         return closedLogs.get(replica);
+    }
+
+    /** All closed logs in this directory. */
+    Map<TopicIdPartition, ClosedLog> closedLogs() {
+        return Map.copyOf(closedLogs);
     }
 
     /** The closed logs of a topic in this directory. */

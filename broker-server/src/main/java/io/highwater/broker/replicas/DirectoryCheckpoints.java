@@ -33,7 +33,7 @@ final class DirectoryCheckpoints {
     /** Whether the directory has failed. Then nothing is written any more. */
     private volatile boolean ended;
 
-    /** Before the start has opened all logs, the files name logs that this object does not know. */
+    /** Before the start has opened all logs, the files name logs that this object does not know. Their offsets stay. */
     private volatile boolean allLoaded;
 
     /**
@@ -129,6 +129,10 @@ final class DirectoryCheckpoints {
         allLoaded = true;
     }
 
+    boolean areAllLoaded() {
+        return allLoaded;
+    }
+
     void end() {
         ended = true;
     }
@@ -173,21 +177,23 @@ final class DirectoryCheckpoints {
             ToLongFunction<Partition> offset,
             ToLongFunction<ClosedLog> offsetOfClosed)
             throws IOException {
-        if (ended || isUpToDate(checkpoint, offset)) {
+        Map<TopicPartition, Long> before = written.get(checkpoint);
+        if (ended || before == null || isUpToDate(before, offset)) { // null until the files are read
             return;
         }
+        Map<TopicPartition, Long> offsets = allLoaded ? new HashMap<>() : new HashMap<>(before);
         Logs logs = logs();
-        Map<TopicPartition, Long> offsets = new HashMap<>();
         logs.closed.forEach(
                 (replica, known) -> offsets.put(replica.topicPartition(), offsetOfClosed.applyAsLong(known)));
         for (Partition partition : logs.open) {
             long value = offset.applyAsLong(partition);
             if (value >= 0) {
                 offsets.put(partition.topicPartition(), value);
+            } else {
+                offsets.remove(partition.topicPartition());
             }
         }
-        Map<TopicPartition, Long> before = written.get(checkpoint);
-        boolean needed = onlyIfLower ? before == null || isLower(offsets, before) : !offsets.equals(before);
+        boolean needed = onlyIfLower ? isLower(offsets, before) : !offsets.equals(before);
         if (needed) {
             checkpoint.write(offsets);
             written.put(checkpoint, offsets);
@@ -195,9 +201,8 @@ final class DirectoryCheckpoints {
     }
 
     /** The usual case on an idle broker, found without building the file's content. */
-    private boolean isUpToDate(OffsetCheckpoint checkpoint, ToLongFunction<Partition> offset) {
-        Map<TopicPartition, Long> stored = written.get(checkpoint);
-        if (stored == null || !closedLogs.isEmpty()) {
+    private boolean isUpToDate(Map<TopicPartition, Long> stored, ToLongFunction<Partition> offset) {
+        if (!closedLogs.isEmpty()) {
             return false;
         }
         int entries = 0;

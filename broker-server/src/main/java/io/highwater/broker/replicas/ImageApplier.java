@@ -64,7 +64,11 @@ final class ImageApplier {
         return exchange;
     }
 
+    /** Does nothing if the loading has failed or was cancelled: a log that is not loaded would be taken for a new one. */
     void apply(ImageChange change) {
+        if (!directories.areLoaded()) {
+            return;
+        }
         image.set(change.after());
         for (TopicView topic : change.deletedTopics()) {
             delete(topic);

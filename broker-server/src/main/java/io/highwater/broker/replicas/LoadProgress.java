@@ -4,14 +4,23 @@ import java.util.HashMap;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 
-/** How far a start has come with its logs, for the log and for {@code /readyz}. Any thread. */
+/** How far a start has come with its logs, for the log and for {@code /readyz}, and whether it is to go on. Any thread. */
 final class LoadProgress {
     private int logs;
     private int done;
     private int recoveredSegments;
+    private volatile boolean isCancelled;
 
     /** Of the logs that are being recovered now. */
     private final Map<TopicPartition, Integer> segmentsLeft = new HashMap<>();
+
+    void cancel() {
+        isCancelled = true;
+    }
+
+    boolean isCancelled() {
+        return isCancelled;
+    }
 
     synchronized void onFound(int count) {
         logs += count;

@@ -21,10 +21,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
@@ -36,7 +37,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Opens the logs on disk when a broker starts, several of each directory in parallel. Logs the progress if it takes
- * long. Uses its own threads, and blocks until all logs are open.
+ * long. Uses its own threads, and blocks until all logs are open. If it is cancelled or fails, it opens no further
+ * log, and blocks until its threads have ended.
  */
 final class LogLoading {
     private static final Logger LOG = LoggerFactory.getLogger(LogLoading.class);
@@ -67,10 +69,10 @@ final class LogLoading {
     }
 
     /** Opens all logs. One that cannot be opened stays closed: {@link ImageApplier} tries again, and reports it. */
-    List<Partition> load(List<DataDirectory> directories, int threadsPerDirectory) {
+    void load(List<DataDirectory> directories, int threadsPerDirectory) {
         long startMs = clock.monotonicMs();
         List<ExecutorService> pools = new ArrayList<>();
-        List<Future<@Nullable Partition>> pending = new ArrayList<>();
+        List<CompletableFuture<@Nullable Partition>> pending = new ArrayList<>();
         try {
             Map<DataDirectory, List<PartitionDirectory>> all = find(directories);
             Set<TopicPartition> present = all.values().stream()
@@ -86,26 +88,27 @@ final class LogLoading {
                 pools.add(pool);
                 begin(found.getKey(), found.getValue(), checkpoints, pool, pending);
             }
-            List<Partition> loaded = new ArrayList<>();
-            for (Future<@Nullable Partition> one : pending) {
-                Partition partition = one.get();
-                if (partition != null) {
-                    loaded.add(partition);
-                }
+            int opened = 0;
+            for (CompletableFuture<@Nullable Partition> one : pending) {
+                opened += one.get() == null ? 0 : 1;
+            }
+            if (progress.isCancelled()) {
+                LOG.info("The broker stops after it has opened {} of {} logs", opened, pending.size());
+                return;
             }
             directories.forEach(directory -> directory.checkpoints().onAllLoaded());
-            if (!loaded.isEmpty()) {
-                LOG.info("Opened {} logs in {} ms", loaded.size(), clock.monotonicMs() - startMs);
+            if (opened > 0) {
+                LOG.info("Opened {} logs in {} ms", opened, clock.monotonicMs() - startMs);
             }
-            return loaded;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted while opening logs", e);
         } catch (ExecutionException e) {
             throw new IllegalStateException("a log could not be opened: " + e.getCause(), e.getCause());
         } finally {
-            pending.forEach(one -> one.cancel(false)); // an interrupt would close the files of the others
+            progress.cancel(); // for those that are left after a failure; an interrupt would close their files
             pools.forEach(ExecutorService::shutdown);
+            pending.forEach(one -> one.exceptionally(failure -> null).join());
         }
     }
 
@@ -146,19 +149,15 @@ final class LogLoading {
             List<PartitionDirectory> found,
             Checkpoints checkpoints,
             ExecutorService pool,
-            List<Future<@Nullable Partition>> pending) {
+            List<CompletableFuture<@Nullable Partition>> pending) {
 
         progress.onFound(
                 (int) found.stream().filter(one -> one.kind() == Kind.LIVE).count());
         for (PartitionDirectory one : found) {
             switch (one.kind()) {
                 case LIVE ->
-                    pending.add(pool.submit(() -> {
-                        Partition partition = load(directory, one, checkpoints);
-                        progress.onDone(one.partition());
-                        logProgress(one.partition());
-                        return partition;
-                    }));
+                    pending.add(CompletableFuture.supplyAsync(
+                            () -> loadUnlessCancelled(directory, one, checkpoints), pool));
                 // LeftoverDirectories has looked into these, and into the future ones.
                 case DELETED -> store.deleteLater(one.path(), AT_ONCE_MS);
                 case STRAY -> LOG.info("{} is kept, but not used: it is not in the metadata", one.path());
@@ -168,6 +167,17 @@ final class LogLoading {
                 }
             }
         }
+    }
+
+    private @Nullable Partition loadUnlessCancelled(
+            DataDirectory directory, PartitionDirectory found, Checkpoints checkpoints) {
+        if (progress.isCancelled()) {
+            return null;
+        }
+        Partition partition = load(directory, found, checkpoints);
+        progress.onDone(found.partition());
+        logProgress(found.partition());
+        return partition;
     }
 
     private @Nullable Partition load(DataDirectory directory, PartitionDirectory found, Checkpoints checkpoints) {
@@ -194,7 +204,12 @@ final class LogLoading {
             }
             Partition partition;
             try {
-                partition = store.open(directory, replica, known, view.leaderEpoch(), this::logRecovering);
+                partition = store.open(
+                        directory,
+                        replica,
+                        known,
+                        view.leaderEpoch(),
+                        (name, segment, segments) -> onSegment(directory, name, segment, segments));
             } catch (RuntimeException e) {
                 LOG.debug("{} was not opened", found.path(), e);
                 return null;
@@ -278,9 +293,13 @@ final class LogLoading {
                 strayed.getFileName());
     }
 
-    private void logRecovering(TopicPartition partition, int segment, int segments) {
+    /** A recovery can end after each segment. Not in a clean directory, where the next start would not repeat it. */
+    private void onSegment(DataDirectory directory, TopicPartition partition, int segment, int segments) {
         progress.onSegment(partition, segment, segments);
         logProgress(partition);
+        if (progress.isCancelled() && !directory.isClean() && segment < segments) {
+            throw new CancellationException("the broker stops");
+        }
     }
 
     private void logProgress(TopicPartition last) {

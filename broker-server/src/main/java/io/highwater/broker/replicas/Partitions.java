@@ -25,13 +25,16 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -67,7 +70,9 @@ public final class Partitions implements ImageListener, AutoCloseable {
     private final ExecutorService applier;
     private final @Nullable DirectoryDisk metadataDisk;
 
-    /** Whether the logs have been opened. The applier's. */
+    private final AtomicBoolean isEnded = new AtomicBoolean();
+
+    /** Whether the first image has come, which opens the logs. The applier's. */
     private boolean opened;
 
     /**
@@ -137,22 +142,20 @@ public final class Partitions implements ImageListener, AutoCloseable {
     }
 
     /**
-     * Takes the directories, and the markers that tell whether their logs were closed in order. To be called once,
-     * before this listens to images.
+     * Takes the directories, and reads the markers that tell whether their logs were closed in order. The markers stay
+     * until the logs are opened. To be called once, before this listens to images.
      *
      * @param opened formatted directories; closed by the caller, after {@link #close}
      * @return the broker epoch of the process before, -1 if it did not end in order everywhere
-     * @throws IOException if a marker cannot be read or removed
+     * @throws IOException if a marker cannot be read
      */
     public long use(List<LogDirectory> opened) throws IOException {
         List<DataDirectory> all = new ArrayList<>();
-        long epoch = -1;
-        boolean allClean = true;
+        Set<Long> epochs = new HashSet<>();
         for (LogDirectory directory : opened) {
-            CleanShutdown marker = directory.takeCleanShutdown();
-            allClean &= marker != null && (epoch == -1 || epoch == marker.brokerEpoch());
-            epoch = marker == null ? epoch : marker.brokerEpoch();
-            all.add(new DataDirectory(directory, marker != null, shared, directories::onOffline, this::onLogFailed));
+            CleanShutdown marker = CleanShutdown.read(directory.path());
+            epochs.add(marker == null ? -1 : marker.brokerEpoch());
+            all.add(new DataDirectory(directory, marker, shared, directories::onOffline, this::onLogFailed));
         }
         directories.use(all);
         cordon(config.current());
@@ -160,7 +163,7 @@ public final class Partitions implements ImageListener, AutoCloseable {
             cordon(now);
             applier.execute(() -> map.all().forEach(store::refresh));
         });
-        return allClean ? epoch : -1;
+        return epochs.size() == 1 ? epochs.iterator().next() : -1;
     }
 
     /** Names the log directories that the start could not use. To be called before {@link #use}. */
@@ -241,11 +244,30 @@ public final class Partitions implements ImageListener, AutoCloseable {
     }
 
     private void openLogs(ClusterImage image) {
+        if (loadProgress.isCancelled()) {
+            return;
+        }
+        try {
+            for (DataDirectory directory : directories.all()) {
+                var unused = directory.files().takeCleanShutdown();
+            }
+        } catch (IOException e) {
+            loaded.tryFail(e);
+            return;
+        }
         shared.image().set(image);
         images.exchange().load();
         new LogLoading(shared, store, image, loadProgress)
                 .load(directories.all(), config.current().getInt("num.recovery.threads.per.data.dir"));
-        periodicTasks.start(config.current(), this::retryFailed);
+        if (directories.areLoaded()) {
+            periodicTasks.start(config.current(), this::retryFailed);
+        }
+    }
+
+    /** Opens no further log, because the broker stops. Does not wait for those that are being opened. Any thread. */
+    public void cancelLoading() {
+        loaded.tryFail(new CancellationException("the broker stops"));
+        loadProgress.cancel();
     }
 
     /** See {@link ImageApplier#retryFailed}. */
@@ -428,8 +450,8 @@ public final class Partitions implements ImageListener, AutoCloseable {
 
     /**
      * Stops in order: nothing is served any more, watermarks are written down, logs closed, recovery points and log
-     * starts written down, and each directory marked as clean. Blocks for the disks. A directory that fails meanwhile
-     * is not marked.
+     * starts written down, and each directory marked as clean. Blocks for the disks. See {@link CleanClose} for the
+     * directories that are not marked.
      */
     @Override
     public void close() {
@@ -439,12 +461,18 @@ public final class Partitions implements ImageListener, AutoCloseable {
     /**
      * As {@link #close()}.
      *
-     * @param brokerEpoch of the registration that ends, for the marker
+     * @param brokerEpoch of the registration that ends, for the marker; -1 if this process has not registered
+     * @return false if a wait has timed out, so that logs may still be in use
      */
-    public void close(long brokerEpoch) {
-        if (endApplying()) {
-            new CleanClose(shared).close(brokerEpoch);
+    public boolean close(long brokerEpoch) {
+        if (!isEnded.compareAndSet(false, true)) {
+            return true;
         }
+        if (!endApplying()) {
+            new CleanClose(shared).giveUp();
+            return false;
+        }
+        return new CleanClose(shared).close(brokerEpoch);
     }
 
     /**
@@ -452,9 +480,12 @@ public final class Partitions implements ImageListener, AutoCloseable {
      * directories are as if their logs were still in use.
      */
     public void abandon() {
-        if (endApplying()) {
+        if (isEnded.compareAndSet(false, true)) {
+            boolean hasEnded = endApplying();
             map.all().forEach(partition -> partition.stop(Errors.NOT_LEADER_OR_FOLLOWER));
-            shared.work().ended().await();
+            if (hasEnded) { // otherwise the work may wait for the applier for ever
+                shared.work().ended().await();
+            }
             for (DataDirectory directory : directories.all()) {
                 for (Partition partition : directory.partitions()) {
                     partition.stop(Errors.NOT_LEADER_OR_FOLLOWER);
@@ -464,20 +495,23 @@ public final class Partitions implements ImageListener, AutoCloseable {
         }
     }
 
-    /** Nothing changes any more; false if there is nothing to close. */
+    /** Returns whether the applier has ended, so that nothing changes any more. */
     private boolean endApplying() {
+        cancelLoading();
         periodicTasks.end();
         moves.end();
         applier.shutdown();
         try {
-            if (!applier.awaitTermination(CLOSE_WAIT_SECONDS, TimeUnit.SECONDS)) {
-                LOG.warn("An image is still being applied after {} s", CLOSE_WAIT_SECONDS);
+            if (applier.awaitTermination(CLOSE_WAIT_SECONDS, TimeUnit.SECONDS)) {
+                return true;
             }
+            LOG.error(
+                    "{} after {} s; the next start recovers the logs",
+                    directories.areLoaded() ? "An image is still being applied" : "A log is still being opened",
+                    CLOSE_WAIT_SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        boolean wasOpen = opened;
-        opened = false;
-        return wasOpen;
+        return false;
     }
 }

@@ -29,7 +29,11 @@ final class PeriodicTasks {
     private final PartitionMap map;
     private final DataDirectories directories;
     private final PartitionServices services;
+
+    /** Guarded by this, because a stop may come while the tasks begin. */
     private final List<Runnable> ends = new ArrayList<>();
+
+    private boolean isEnded;
 
     /** The maximum delay of the first run of each task. */
     private long firstMs;
@@ -51,7 +55,10 @@ final class PeriodicTasks {
     }
 
     /** @param retryFailed calls {@link ImageApplier#retryFailed} */
-    void start(BrokerConfig config, Runnable retryFailed) {
+    synchronized void start(BrokerConfig config, Runnable retryFailed) {
+        if (isEnded) {
+            return;
+        }
         firstMs = config.getLong("log.initial.task.delay.ms");
         every(
                 config.getLong("replica.high.watermark.checkpoint.interval.ms"),
@@ -106,7 +113,8 @@ final class PeriodicTasks {
     }
 
     /** No round begins any more. */
-    void end() {
+    synchronized void end() {
+        isEnded = true;
         ends.forEach(Runnable::run);
         ends.clear();
     }

@@ -5,9 +5,11 @@ import io.highwater.broker.replicas.recovery.ReplicaHost;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.replication.recovery.ReplicaMetadata;
 import io.highwater.storage.dir.AsideFiles;
+import java.io.IOException;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -51,13 +53,20 @@ final class RecoveryHost implements ReplicaHost {
     }
 
     @Override
-    public void reportDirectory(PartitionView view, boolean isComplete) {
-        Partition partition = find(view.topicPartition());
-        DataDirectory directory = partition != null
-                ? directoryOf(partition)
-                : shared.get().directories().ofClosedLog(new TopicIdPartition(view.topicId(), view.topicPartition()));
+    public @Nullable Uuid directoryIdOf(PartitionView view) {
+        DataDirectory directory = directoryOf(view);
+        return directory == null ? null : directory.id();
+    }
+
+    @Override
+    public void markComplete(PartitionView view) {
+        DataDirectory directory = directoryOf(view);
         if (directory != null) {
-            shared.get().placement().report(view, directory, isComplete);
+            try {
+                IncompleteCopy.unmark(directory.files().pathOf(view.topicPartition()));
+            } catch (IOException e) {
+                directory.failed(e);
+            }
         }
     }
 
@@ -107,6 +116,13 @@ final class RecoveryHost implements ReplicaHost {
 
     private LogExchange exchange() {
         return images.get().exchange();
+    }
+
+    private @Nullable DataDirectory directoryOf(PartitionView view) {
+        Partition partition = find(view.topicPartition());
+        return partition != null
+                ? directoryOf(partition)
+                : shared.get().directories().ofClosedLog(new TopicIdPartition(view.topicId(), view.topicPartition()));
     }
 
     private @Nullable DataDirectory directoryOf(Partition partition) {

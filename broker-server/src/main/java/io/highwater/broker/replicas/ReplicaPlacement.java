@@ -3,7 +3,6 @@ package io.highwater.broker.replicas;
 import io.highwater.broker.partition.PartitionServices;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.replication.recovery.ReplicaMetadata;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -18,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Chooses the log directory of a new replica, and tells the controller where a replica is. Any thread. */
+/** Chooses the log directory of a new replica, and knows where the metadata have a replica. Any thread. */
 final class ReplicaPlacement {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaPlacement.class);
 
@@ -101,24 +100,6 @@ final class ReplicaPlacement {
                     view.topicPartition(),
                     view.directoryOf(services.nodeId()),
                     view.topic());
-        }
-    }
-
-    /**
-     * Tells the controller in which directory a replica is, if its metadata are wrong. From then on it can be elected.
-     *
-     * @param isComplete whether it no longer is an unfinished copy
-     */
-    void report(PartitionView view, DataDirectory directory, boolean isComplete) {
-        if (isComplete) {
-            try {
-                IncompleteCopy.unmark(directory.files().pathOf(view.topicPartition()));
-            } catch (IOException e) {
-                directory.failed(e);
-            }
-        }
-        if (!directory.id().equals(view.directoryOf(services.nodeId()))) {
-            services.controller().assignDirectory(view.topicId(), view.index(), directory.id());
         }
     }
 

@@ -72,6 +72,39 @@ class ReplicaMovesTest {
     }
 
     @Test
+    void aMoveBackIsReportedAlthoughTheMetadataStillShowThatDirectory() throws Exception {
+        try (TestNode node = new TestNode(dir("a"), dir("b"))) {
+            Uuid first = node.partitions.directories().get(0).id();
+            Uuid second = node.partitions.directories().get(1).id();
+            node.create("orders", 1, first);
+
+            node.partitions.move(ORDERS, dir("b"));
+            awaitIn(node, 1);
+            node.partitions.move(ORDERS, dir("a"));
+            await().until(() ->
+                    node.partitions.directories().get(0).partitions().size() == 1);
+            node.awaitWork();
+
+            assertThat(node.assigned).containsExactly(second, first);
+        }
+    }
+
+    /** The report of an earlier process can arrive after this one has opened the log. */
+    @Test
+    void aWrongDirectoryInLaterMetadataIsCorrectedOnce() throws Exception {
+        try (TestNode node = new TestNode(dir("a"), dir("b"))) {
+            Uuid first = node.partitions.directories().get(0).id();
+            Uuid second = node.partitions.directories().get(1).id();
+            TopicView topic = node.create("orders", 1, first);
+
+            node.change(TestNode.view("orders", topic.id(), 0, 0, 1, TestNode.ID, List.of(TestNode.ID), second));
+            node.change(TestNode.view("orders", topic.id(), 0, 0, 2, TestNode.ID, List.of(TestNode.ID), first));
+
+            assertThat(node.assigned).containsExactly(first);
+        }
+    }
+
+    @Test
     void aLeaderCopiesALargeActiveSegmentBeforeItStops() throws Exception {
         try (TestNode node = new TestNode(dir("a"), dir("b"))) {
             node.create("orders", 1, node.partitions.directories().get(0).id());

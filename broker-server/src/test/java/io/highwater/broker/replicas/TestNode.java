@@ -17,6 +17,8 @@ import io.highwater.broker.replicas.recovery.PeerLog;
 import io.highwater.broker.replicas.recovery.PeerLogs;
 import io.highwater.broker.replicas.recovery.RecoveryServices;
 import io.highwater.broker.replicas.recovery.RepairEvents;
+import io.highwater.broker.thread.Threads;
+import io.highwater.broker.time.Clock;
 import io.highwater.broker.time.ManualClock;
 import io.highwater.controlplane.BrokerView;
 import io.highwater.controlplane.ClusterImage;
@@ -49,6 +51,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -121,6 +124,31 @@ public final class TestNode implements AutoCloseable, ControllerRequests, Partit
     private TestNode(
             Map<String, TopicView> topics, Map<String, Map<String, String>> settings, RemoteLogs remote, Path... paths)
             throws Exception {
+        this(
+                topics,
+                settings,
+                remote,
+                Executors.newSingleThreadExecutor(Threads.named("highwater-partitions")),
+                () -> {},
+                paths);
+        beginLoading();
+        partitions.applied().await();
+        partitions.loaded().await();
+    }
+
+    /**
+     * A node that has no image until {@link #beginLoading}.
+     *
+     * @param onTime runs whenever the replicas ask for the time, as they do for each log and segment that they load
+     */
+    TestNode(
+            Map<String, TopicView> topics,
+            Map<String, Map<String, String>> settings,
+            RemoteLogs remote,
+            ExecutorService applier,
+            Runnable onTime,
+            Path... paths)
+            throws Exception {
         configs.putAll(settings);
         this.topics = new LinkedHashMap<>(topics);
         directories = LogDirectory.openAll(List.of(paths), ID, null);
@@ -154,7 +182,7 @@ public final class TestNode implements AutoCloseable, ControllerRequests, Partit
                 this::image,
                 new PartitionServices(
                         ID,
-                        clock,
+                        new WatchedClock(clock, onTime),
                         clock,
                         disk,
                         new BatchValidator(),
@@ -171,14 +199,18 @@ public final class TestNode implements AutoCloseable, ControllerRequests, Partit
                         new RepairEvents(this),
                         whole -> {},
                         () -> brokers.containsKey(ID) ? brokers.get(ID).brokerEpoch() : -1),
-                cause -> {});
+                cause -> {},
+                applier);
         previousEpoch = partitions.use(directories);
-        apply(List.of(), Set.of());
-        partitions.loaded().await();
     }
 
     public TestNode(Path... paths) throws Exception {
         this(Map.of(), paths);
+    }
+
+    /** Passes on the first image, and does not wait. */
+    void beginLoading() {
+        publish(List.of(), Set.of());
     }
 
     /** Whether it leads that partition, of whichever topic of that name. */
@@ -333,6 +365,11 @@ public final class TestNode implements AutoCloseable, ControllerRequests, Partit
     }
 
     private void apply(List<TopicView> deleted, Set<ConfigResource> changedConfigs) {
+        publish(deleted, changedConfigs);
+        partitions.applied().await();
+    }
+
+    private void publish(List<TopicView> deleted, Set<ConfigResource> changedConfigs) {
         ClusterImage before = image();
         ImageBuilder builder = new ImageBuilder().offset(before.offset() + 1);
         topics.values().forEach(builder::topic);
@@ -353,7 +390,6 @@ public final class TestNode implements AutoCloseable, ControllerRequests, Partit
             }
         }
         partitions.onChange(ImageChanges.of(before, after, deleted, changes, changedConfigs, Set.of(), false, false));
-        partitions.applied().await();
     }
 
     @Override
@@ -387,6 +423,20 @@ public final class TestNode implements AutoCloseable, ControllerRequests, Partit
     @Override
     public void onLateTransaction(TopicPartition partition, int leaderEpoch, OpenTransaction transaction) {
         lateTransactions.add(transaction);
+    }
+
+    private record WatchedClock(Clock clock, Runnable onTime) implements Clock {
+        @Override
+        public long wallMs() {
+            onTime.run();
+            return clock.wallMs();
+        }
+
+        @Override
+        public long monotonicMs() {
+            onTime.run();
+            return clock.monotonicMs();
+        }
     }
 
     private static final class Workers extends DiskWorkers {

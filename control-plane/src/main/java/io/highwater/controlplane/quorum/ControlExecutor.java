@@ -99,7 +99,9 @@ public final class ControlExecutor implements ExpirationService, AutoCloseable {
     public void close() {
         executor.shutdownNow();
         try {
-            executor.awaitTermination(STOP_TIMEOUT_S, TimeUnit.SECONDS);
+            if (!executor.awaitTermination(STOP_TIMEOUT_S, TimeUnit.SECONDS)) {
+                LOG.warn("the control thread has not ended after {} s", STOP_TIMEOUT_S);
+            }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }

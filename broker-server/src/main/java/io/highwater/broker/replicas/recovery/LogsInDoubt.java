@@ -1,11 +1,8 @@
 package io.highwater.broker.replicas.recovery;
 
-import io.highwater.broker.partition.Partition;
 import io.highwater.storage.dir.OffsetCheckpoint;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Collection;
-import java.util.HashMap;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 
@@ -28,12 +25,13 @@ public final class LogsInDoubt {
         return atStart.containsKey(partition);
     }
 
-    /** Stores the replicas that are in doubt. Called once, before the directory is marked as clean. */
-    public void write(Collection<Partition> partitions) throws IOException {
-        Map<TopicPartition, Long> logEnds = new HashMap<>();
-        for (Partition partition : partitions) {
-            logEnds.put(partition.topicPartition(), partition.logEndOffset());
-        }
+    /** The logs that were in doubt at the last clean stop, with their end offsets. */
+    public Map<TopicPartition, Long> atStart() {
+        return Map.copyOf(atStart);
+    }
+
+    /** Stores the logs that are in doubt. Called once, before the directory is marked as clean. */
+    public void write(Map<TopicPartition, Long> logEnds) throws IOException {
         if (!logEnds.equals(atStart)) {
             file.write(logEnds);
         }

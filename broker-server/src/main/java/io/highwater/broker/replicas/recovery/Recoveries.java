@@ -147,6 +147,9 @@ public final class Recoveries {
             return machine.next(metadata, log, nowMs);
         });
         wanted.forEach(action -> actions.perform(action, replica, view));
+        if (working != null && metadata.directory() == ReplicaMetadata.Directory.PRESENT) {
+            actions.correctDirectory(replica, view);
+        }
 
         State state = stateOf(replica);
         if (replica.ask(ReplicaRecovery::isBusy) || (hasOldLog && state == State.COPYING)) {
@@ -173,7 +176,12 @@ public final class Recoveries {
 
     /** Any thread. See {@link ReplicaRecovery#mayLackRecords}. */
     public boolean mayLackRecords(Partition partition) {
-        RecoveringReplica replica = replicas.get(idOf(partition));
+        return mayLackRecords(idOf(partition));
+    }
+
+    /** The same for a log that may be closed. */
+    public boolean mayLackRecords(TopicIdPartition id) {
+        RecoveringReplica replica = replicas.get(id);
         return replica != null && replica.ask(ReplicaRecovery::mayLackRecords);
     }
 

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** The state machine of one replica with its lock, and what the actions remember. The fields are the applier's. */
 final class RecoveringReplica {
     final TopicIdPartition id;
+    final DirectoryReports reports = new DirectoryReports();
 
     /** Null while the open log needs neither a repair nor a copy. */
     @Nullable

@@ -56,10 +56,14 @@ final class RecoveryActions {
             case ASK_LOG_ENDS -> () -> brokers.forEach(brokerId -> comparisons.want(brokerId, view, replica));
             case ANNOUNCE_LEAD -> () -> announceLead(replica, brokers);
             case TAKE_INTO_ISR -> () -> takeIntoIsr(replica, view, brokers.get(0));
-            case HAND_OVER -> () -> assign(view, PartitionView.LOST_DIRECTORY);
-            case REPORT_DIRECTORY -> () -> host.reportDirectory(view, true);
-            case STAND_IN -> () -> host.reportDirectory(view, false);
-            case ASK_FOR_ELECTION -> () -> assign(view, view.directoryOf(services.nodeId()));
+            case HAND_OVER -> () -> assign(replica, view, PartitionView.LOST_DIRECTORY);
+            case REPORT_DIRECTORY ->
+                () -> {
+                    host.markComplete(view);
+                    report(replica, view);
+                };
+            case STAND_IN -> () -> report(replica, view);
+            case ASK_FOR_ELECTION -> () -> askForElection(replica, view);
             case REPAIR -> () -> repair(replica, view, false);
             case REPAIR_AND_SKIP -> () -> repair(replica, view, true);
             case VERIFY -> () -> verify(replica, brokers);
@@ -86,7 +90,33 @@ final class RecoveryActions {
         }
     }
 
-    private void assign(PartitionView view, Uuid directory) {
+    /**
+     * For an open log that the metadata have in one of this broker's directories. That can be the wrong one: a report from
+     * before a move, or of an earlier process, may have arrived only now.
+     */
+    void correctDirectory(RecoveringReplica replica, PartitionView view) {
+        if (!replica.reports.hasAnswered(view.partitionEpoch())) {
+            report(replica, view);
+        }
+    }
+
+    private void report(RecoveringReplica replica, PartitionView view) {
+        Uuid actual = host.directoryIdOf(view);
+        if (actual != null && replica.reports.isWrong(actual, view.directoryOf(services.nodeId()))) {
+            assign(replica, view, actual);
+        }
+    }
+
+    /** Any assignment makes the controller look for a leader. */
+    private void askForElection(RecoveringReplica replica, PartitionView view) {
+        assign(
+                replica,
+                view,
+                Objects.requireNonNullElse(host.directoryIdOf(view), view.directoryOf(services.nodeId())));
+    }
+
+    private void assign(RecoveringReplica replica, PartitionView view, Uuid directory) {
+        replica.reports.onSent(directory, view.partitionEpoch());
         services.controller().assignDirectory(view.topicId(), view.index(), directory);
     }
 

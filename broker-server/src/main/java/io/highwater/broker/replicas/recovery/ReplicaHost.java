@@ -6,6 +6,7 @@ import io.highwater.replication.recovery.ReplicaMetadata;
 import io.highwater.storage.dir.AsideFiles;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /** The replicas of this broker and their files. For the thread that applies images, unless said otherwise. */
@@ -27,12 +28,12 @@ public interface ReplicaHost {
     /** Opens the replica if needed, and gives it its role. */
     void applyNewest(TopicPartition name);
 
-    /**
-     * Tells the controller in which directory the log is or was, unless it knows.
-     *
-     * @param isComplete false if the log is lost, or stays marked as an unfinished copy
-     */
-    void reportDirectory(PartitionView view, boolean isComplete);
+    /** The directory in which the log is or was, whatever the metadata say; null if there is none. */
+    @Nullable
+    Uuid directoryIdOf(PartitionView view);
+
+    /** The log is no unfinished copy any more. */
+    void markComplete(PartitionView view);
 
     /** Where bytes of this log were kept aside; null if its directory does not have it any more. */
     @Nullable
