@@ -10,7 +10,8 @@
  * <p>{@code ReplicaPlacement} chooses the log directory of a new replica. {@code DataDirectory} decides whether an
  * error concerns a request, a log or its directory. {@code CurrentSettings} decides whether a topic's settings allow
  * its logs to open. {@code PeriodicTasks} schedules flushes, checkpoints and retention. {@code LateTransactions}
- * decides when an open transaction is reported as late.
+ * decides when an open transaction is reported as late. {@code CleanClose} decides whether a stop marks a directory as
+ * clean.
  */
 @NullMarked
 package io.highwater.broker.replicas;
