@@ -18,6 +18,7 @@ import io.highwater.broker.replicas.recovery.PeerLogs;
 import io.highwater.broker.replicas.recovery.RecoveryServices;
 import io.highwater.broker.replicas.recovery.RepairEvents;
 import io.highwater.broker.thread.Threads;
+import io.highwater.broker.time.Clock;
 import io.highwater.broker.time.ManualClock;
 import io.highwater.controlplane.BrokerView;
 import io.highwater.controlplane.ClusterImage;
@@ -99,7 +100,7 @@ public final class TestNode implements AutoCloseable, ControllerRequests, Partit
     public volatile boolean ignoresRepairs;
 
     private final ExecutorService repairs = RecoveryServices.repairThread();
-    private final ExecutorService applier = Executors.newSingleThreadExecutor(Threads.named("highwater-partitions"));
+    private final ExecutorService applier;
     private final List<LogDirectory> directories;
     private final Map<String, TopicView> topics;
     private final Map<String, Map<String, String>> configs = new HashMap<>();
@@ -125,6 +126,32 @@ public final class TestNode implements AutoCloseable, ControllerRequests, Partit
     private TestNode(
             Map<String, TopicView> topics, Map<String, Map<String, String>> settings, RemoteLogs remote, Path... paths)
             throws Exception {
+        this(
+                topics,
+                settings,
+                remote,
+                Executors.newSingleThreadExecutor(Threads.named("highwater-partitions")),
+                () -> {},
+                paths);
+        beginLoading();
+        partitions.applied().await();
+        partitions.loaded().await();
+    }
+
+    /**
+     * A node that has no image until {@link #beginLoading}.
+     *
+     * @param onTime runs whenever the replicas ask for the time, as they do for each log and segment that they load
+     */
+    TestNode(
+            Map<String, TopicView> topics,
+            Map<String, Map<String, String>> settings,
+            RemoteLogs remote,
+            ExecutorService applier,
+            Runnable onTime,
+            Path... paths)
+            throws Exception {
+        this.applier = applier;
         configs.putAll(settings);
         this.topics = new LinkedHashMap<>(topics);
         directories = LogDirectory.openAll(List.of(paths), ID, null);
@@ -158,7 +185,7 @@ public final class TestNode implements AutoCloseable, ControllerRequests, Partit
                 this::image,
                 new PartitionServices(
                         ID,
-                        clock,
+                        new WatchedClock(clock, onTime),
                         clock,
                         disk,
                         new BatchValidator(),
@@ -178,12 +205,15 @@ public final class TestNode implements AutoCloseable, ControllerRequests, Partit
                 cause -> {},
                 applier);
         previousEpoch = partitions.use(directories);
-        apply(List.of(), Set.of());
-        partitions.loaded().await();
     }
 
     public TestNode(Path... paths) throws Exception {
         this(Map.of(), paths);
+    }
+
+    /** Passes on the first image, and does not wait. */
+    void beginLoading() {
+        publish(List.of(), Set.of());
     }
 
     /** Whether it leads that partition, of whichever topic of that name. */
@@ -350,6 +380,13 @@ public final class TestNode implements AutoCloseable, ControllerRequests, Partit
     }
 
     private void apply(List<TopicView> deleted, Set<ConfigResource> changedConfigs) {
+        publish(deleted, changedConfigs);
+        if (isApplying) {
+            partitions.applied().await();
+        }
+    }
+
+    private void publish(List<TopicView> deleted, Set<ConfigResource> changedConfigs) {
         ClusterImage before = image();
         ImageBuilder builder = new ImageBuilder().offset(before.offset() + 1);
         topics.values().forEach(builder::topic);
@@ -370,9 +407,6 @@ public final class TestNode implements AutoCloseable, ControllerRequests, Partit
             }
         }
         partitions.onChange(ImageChanges.of(before, after, deleted, changes, changedConfigs, Set.of(), false, false));
-        if (isApplying) {
-            partitions.applied().await();
-        }
     }
 
     @Override
@@ -406,6 +440,20 @@ public final class TestNode implements AutoCloseable, ControllerRequests, Partit
     @Override
     public void onLateTransaction(TopicPartition partition, int leaderEpoch, OpenTransaction transaction) {
         lateTransactions.add(transaction);
+    }
+
+    private record WatchedClock(Clock clock, Runnable onTime) implements Clock {
+        @Override
+        public long wallMs() {
+            onTime.run();
+            return clock.wallMs();
+        }
+
+        @Override
+        public long monotonicMs() {
+            onTime.run();
+            return clock.monotonicMs();
+        }
     }
 
     private static final class Workers extends DiskWorkers {
