@@ -458,8 +458,8 @@ public final class Broker {
     }
 
     /**
-     * The controller may have accepted a registration that it has not answered yet. It believes the marker of a clean stop
-     * only with that registration's epoch. Without the answer, the marker keeps the previous one.
+     * Waits for the response to a registration that the controller may have accepted already. The controller counts a
+     * stop as clean only if the marker has the epoch of the last registration.
      */
     private void awaitEpoch(CompletionStage<Long> registered, long previousEpoch) {
         try {

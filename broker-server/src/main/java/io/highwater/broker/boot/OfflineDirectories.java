@@ -28,21 +28,37 @@ public record OfflineDirectories(NodeSettings usable, Map<Path, String> causes) 
     private static final String IF_NEW =
             " (if its data are lost or the disk is new, run highwater format -c FILE --ignore-formatted)";
 
+    /** How much the operator has said that a directory without data is new. */
+    private enum Purpose {
+        START,
+        /** It may be part of each start, so a missing directory can still be a volume that was left out. */
+        START_WITH_FORMAT,
+        FORMAT
+    }
+
     /**
-     * Looks at each directory, and leaves it as it is.
+     * Looks at each directory for a start, and leaves it as it is.
      *
-     * @param formats whether the operator asks for a format, which takes a missing or empty directory as new unless its
-     *     disk is not mounted
+     * @param formats whether new directories are formatted before the start
      * @throws StartRefusedException if none of several is left
      */
     public static OfflineDirectories of(NodeSettings settings, boolean formats) {
+        return of(settings, formats ? Purpose.START_WITH_FORMAT : Purpose.START);
+    }
+
+    /** The same for the command {@code format}, which takes a missing directory as new unless its disk is not mounted. */
+    public static OfflineDirectories forFormat(NodeSettings settings) {
+        return of(settings, Purpose.FORMAT);
+    }
+
+    private static OfflineDirectories of(NodeSettings settings, Purpose purpose) {
         List<Path> all = settings.logDirectories();
         Map<Path, String> causes = new LinkedHashMap<>();
         if (all.size() > 1 && isFormatted(settings.metadataLogDirectory())) {
             KnownDirectories known = new KnownDirectories(settings.metadataLogDirectory());
             for (Path directory : all) {
                 if (!directory.equals(settings.metadataLogDirectory())) {
-                    whyUnusable(directory, known, settings, formats).ifPresent(cause -> causes.put(directory, cause));
+                    whyUnusable(directory, known, settings, purpose).ifPresent(cause -> causes.put(directory, cause));
                 }
             }
         }
@@ -68,7 +84,7 @@ public record OfflineDirectories(NodeSettings usable, Map<Path, String> causes) 
     }
 
     private static Optional<String> whyUnusable(
-            Path directory, KnownDirectories known, NodeSettings settings, boolean formats) {
+            Path directory, KnownDirectories known, NodeSettings settings, Purpose purpose) {
         Optional<String> cause = DirectoryRights.finding(directory)
                 .or(() -> Optional.ofNullable(
                         DiskRoom.finding(directory, DiskRoom.LEAST_BYTES - DiskReserve.leftoverBytes(directory))));
@@ -79,7 +95,7 @@ public record OfflineDirectories(NodeSettings usable, Map<Path, String> causes) 
             } else if (!Files.notExists(directory.resolve(DirectoryIdentity.FILE_NAME))) {
                 tryDevice(directory);
             } else if (mountPoint != null) {
-                return whyNotNew(directory, mountPoint, settings, formats)
+                return whyNotNew(directory, mountPoint, settings, purpose)
                         .map(what -> "the log directory " + directory + " " + what);
             }
             return Optional.empty();
@@ -99,32 +115,33 @@ public record OfflineDirectories(NodeSettings usable, Map<Path, String> causes) 
     }
 
     /**
-     * A new disk is mounted where the old one was, or below. Without a format it must also have the directory, or nothing
+     * A new disk is mounted where the old one was, or below. For a start it must also have the directory, or nothing
      * at all.
      */
-    private static Optional<String> whyNotNew(Path directory, String mountPoint, NodeSettings settings, boolean formats)
+    private static Optional<String> whyNotNew(Path directory, String mountPoint, NodeSettings settings, Purpose purpose)
             throws IOException {
         Path existing = DirectoryRights.nearestExisting(directory);
         String now = KnownDirectories.mountPointOf(existing);
         if (!Path.of(now).startsWith(mountPoint)) {
-            return Optional.of("was on a disk at " + mountPoint + ", which is not mounted there (to use the disk at "
+            return Optional.of("was on a disk at " + mountPoint + ", which is not mounted there (mount it; to use the disk at "
                     + now + " instead, run highwater format -c FILE without other options)");
         }
-        if (formats) {
+        if (purpose == Purpose.FORMAT) {
             return Optional.empty();
         }
-        if (!now.equals(mountPoint)) {
+        if (!now.equals(mountPoint) && purpose == Purpose.START) {
             return Optional.of("is on another disk, mounted at " + now + IF_NEW);
         }
         boolean isEmpty;
         try (Stream<Path> entries = Files.list(existing)) {
             isEmpty = entries.allMatch(entry -> entry.endsWith("lost+found"));
         }
-        boolean isBareDisk = isEmpty && existing.toRealPath().toString().equals(mountPoint);
+        boolean isBareDisk = isEmpty && existing.toRealPath().toString().equals(now);
         if (!isBareDisk && !existing.equals(directory)) {
             return Optional.of("is missing" + IF_NEW);
         }
-        return isEmpty && !NodeFormat.formatsAtStart(settings) ? Optional.of("is empty" + IF_NEW) : Optional.empty();
+        boolean formats = purpose == Purpose.START_WITH_FORMAT || NodeFormat.formatsAtStart(settings);
+        return isEmpty && !formats ? Optional.of("is empty" + IF_NEW) : Optional.empty();
     }
 
     private static boolean isFormatted(Path directory) {

@@ -33,7 +33,7 @@ final class FormatCommand implements Command {
         NodeSettings settings = Node.settings(config);
         boolean skipsSome = false;
         if (arguments.has(Option.IGNORE_FORMATTED)) { // as scripts do before each start
-            OfflineDirectories offline = OfflineDirectories.of(settings, true);
+            OfflineDirectories offline = OfflineDirectories.forFormat(settings);
             offline.sentences().forEach(sentence -> out.println("warning: " + sentence));
             settings = offline.usable();
             skipsSome = !offline.causes().isEmpty();

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  */
 final class CleanClose {
     private static final Logger LOG = LoggerFactory.getLogger(CleanClose.class);
-    private static final long CLOSE_WAIT_SECONDS = 300;
+    static final long CLOSE_WAIT_SECONDS = 300;
 
     private final DataDirectories directories;
     private final ReplicaWork work;
@@ -52,7 +52,7 @@ final class CleanClose {
         return hasEnded;
     }
 
-    /** For logs that may still be in use: only stores their offsets for the recovery. What hangs may hold a replica's lock. */
+    /** Only stores the offsets for the recovery. It stops no replica, because the thread that hangs may hold its lock. */
     void giveUp() {
         for (DataDirectory directory : directories.all()) {
             try {

@@ -135,7 +135,7 @@ final class DataDirectory implements ReplicaDirectory {
     /**
      * Writes the marker of a clean shutdown, unless it is still there.
      *
-     * @param brokerEpoch -1 if this process has not registered. The controller then still has the last stop's
+     * @param brokerEpoch -1 if this process has not registered. The marker then keeps the epoch of the last clean stop
      */
     void markClean(long brokerEpoch) throws IOException {
         long epoch = brokerEpoch < 0 && lastStop != null ? lastStop.brokerEpoch() : brokerEpoch;

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -29,6 +30,9 @@ final class DirectoryCheckpoints {
 
     /** The contents of each file, so that an idle broker writes nothing. Guarded by this. */
     private final Map<OffsetCheckpoint, Map<TopicPartition, Long>> written = new HashMap<>();
+
+    /** Their entries go even if the loading is cancelled. Guarded by this. */
+    private final Set<TopicPartition> removedWhileLoading = new HashSet<>();
 
     /** Whether the directory has failed. Then nothing is written any more. */
     private volatile boolean ended;
@@ -94,6 +98,9 @@ final class DirectoryCheckpoints {
      * all that are being removed, or a large topic would write the file once for each partition.
      */
     synchronized void forgetHighWatermark(TopicPartition removed) throws IOException {
+        if (!allLoaded) {
+            removedWhileLoading.add(removed);
+        }
         Map<TopicPartition, Long> stored = written.getOrDefault(files.highWatermarks(), Map.of());
         if (!ended && stored.getOrDefault(removed, 0L) > 0) {
             Map<TopicPartition, Long> others = new HashMap<>(stored);
@@ -182,6 +189,7 @@ final class DirectoryCheckpoints {
             return;
         }
         Map<TopicPartition, Long> offsets = allLoaded ? new HashMap<>() : new HashMap<>(before);
+        offsets.keySet().removeAll(removedWhileLoading);
         Logs logs = logs();
         logs.closed.forEach(
                 (replica, known) -> offsets.put(replica.topicPartition(), offsetOfClosed.applyAsLong(known)));

@@ -53,7 +53,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Partitions implements ImageListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Partitions.class);
-    private static final long CLOSE_WAIT_SECONDS = 60;
+    private static final long LOADING_WAIT_SECONDS = 60;
 
     private final LiveConfig config;
     private final PartitionMap map;
@@ -498,14 +498,16 @@ public final class Partitions implements ImageListener, AutoCloseable {
         periodicTasks.end();
         moves.end();
         applier.shutdown();
+        // Creating thousands of partitions can take long, whereas a cancelled loading only ends one log.
+        long waitSeconds = directories.areLoaded() ? CleanClose.CLOSE_WAIT_SECONDS : LOADING_WAIT_SECONDS;
         try {
-            if (applier.awaitTermination(CLOSE_WAIT_SECONDS, TimeUnit.SECONDS)) {
+            if (applier.awaitTermination(waitSeconds, TimeUnit.SECONDS)) {
                 return true;
             }
             LOG.error(
                     "{} after {} s; the next start recovers the logs",
                     directories.areLoaded() ? "An image is still being applied" : "A log is still being opened",
-                    CLOSE_WAIT_SECONDS);
+                    waitSeconds);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -27,7 +27,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -104,7 +104,14 @@ class NewDiskTest {
             case IGNORE_FORMATTED ->
                 assertThat(run("format -c FILE --ignore-formatted -t " + CLUSTER + " " + kind.firstFlag))
                         .contains(unmounted + " was on a disk");
-            case START_WITH_FORMAT -> Broker.format(config(), null);
+            case START_WITH_FORMAT -> {
+                Broker.format(config(), null);
+                // Volumes of a container can share their device, so one that is left out is only missing.
+                if (change == Change.DELETED || change == Change.DELETED_WITH_ITS_PARENT) {
+                    assertThat(fresh).doesNotExist();
+                    followAdviceAbout(fresh);
+                }
+            }
             case WHAT_A_START_ADVISES -> followAdviceAbout(fresh);
         }
 
@@ -142,11 +149,16 @@ class NewDiskTest {
         assertThat(look().usable().logDirectories()).isEqualTo(lost);
     }
 
-    @Test
-    void aStartWithFormatDoesNotReplaceTheSeparateMetadataOfTheOnlyController() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aStartWithFormatDoesNotReplaceTheSeparateMetadataOfTheOnlyController(boolean lacksAnother) throws IOException {
         Path metadata = root.resolve("first");
         Path data = root.resolve("data");
-        runOnce(Kind.ALONE, List.of(data), "metadata.log.dir=" + text(metadata));
+        Path other = root.resolve("other");
+        runOnce(Kind.ALONE, List.of(other, data), "metadata.log.dir=" + text(metadata));
+        if (lacksAnother) {
+            FileTree.delete(other);
+        }
         Files.createDirectory(data.resolve("orders-0"));
         FileTree.delete(metadata);
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.highwater.broker.partition.Batches;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.partition.RemoteLogs;
+import io.highwater.controlplane.PartitionView;
 import io.highwater.controlplane.TopicView;
 import io.highwater.storage.dir.CleanShutdown;
 import io.highwater.storage.dir.OffsetCheckpoint;
@@ -26,6 +27,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
@@ -152,6 +154,28 @@ class InterruptedLoadingTest {
 
         try (TestNode node = start()) {
             assertThat(node.partitions.hosted()).hasSize(LOGS).allMatch(node.partitions.recoveries()::takePossibleLoss);
+        }
+    }
+
+    /** With its recovery point, the next start would take a new replica of that name for one that has lost its files. */
+    @Test
+    void aLogThatAnInterruptedStartHasSetAsideLeavesNoRecoveryPoint() throws Exception {
+        fill(Before.CLEAN_STOP);
+        TopicView orders = topics.get("orders");
+        List<PartitionView> views = new ArrayList<>(orders.partitions());
+        for (int index = 0; index < LOGS - 1; index++) {
+            views.set(index, TestNode.view("orders", orders.id(), index, 1, 1, 2, List.of(2), Uuid.ZERO_UUID));
+        }
+        topics = Map.of("orders", new TopicView("orders", orders.id(), views));
+        DirectoryFiles files = DirectoryFiles.of(base);
+
+        for (int step = 0; endAt(step, End.STOP); step++) {
+            for (Path directory : List.of(base.resolve("a"), base.resolve("b"))) {
+                var points = new OffsetCheckpoint(directory.resolve("recovery-point-offset-checkpoint"));
+                assertThat(points.readOrEmpty().keySet())
+                        .allMatch(log -> Files.exists(directory.resolve(log.toString())));
+            }
+            files.restore(base);
         }
     }
 

@@ -107,8 +107,8 @@ final class StartRules {
                 && (named == null || foundsCluster(named))
                 && unformatted.contains(metadataDirectory)
                 && !DirectoryContent.holdsData(metadataDirectory)
-                && logDirectories.stream().limit(1).anyMatch(formatted::contains)
-                && logDirectories.stream().anyMatch(DirectoryContent::holdsData)) {
+                && logDirectories.indexOf(metadataDirectory) != 0
+                && logDirectories.stream().filter(formatted::contains).anyMatch(DirectoryContent::holdsData)) {
             throw lostMetadataLog(formatCommand(formatted, null));
         }
     }

@@ -27,7 +27,7 @@ final class DirectoryReports {
     }
 
     /** Whether these metadata have led to a request already. */
-    boolean hasAnswered(int partitionEpoch) {
+    boolean hasSent(int partitionEpoch) {
         return sentInPartitionEpoch == partitionEpoch;
     }
 }

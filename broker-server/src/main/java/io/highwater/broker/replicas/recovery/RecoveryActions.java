@@ -95,7 +95,7 @@ final class RecoveryActions {
      * before a move, or of an earlier process, may have arrived only now.
      */
     void correctDirectory(RecoveringReplica replica, PartitionView view) {
-        if (!replica.reports.hasAnswered(view.partitionEpoch())) {
+        if (!replica.reports.hasSent(view.partitionEpoch())) {
             report(replica, view);
         }
     }
