@@ -802,7 +802,7 @@ public final class HighwaterTestCluster implements AutoCloseable {
             return this;
         }
 
-        /** See {@link Kafka3Topics}. */
+        /** See {@link io.highwater.broker.api.configs.Kafka3Topics}. */
         Builder topicsAsInKafka3() {
             isKafka3 = true;
             return this;

@@ -3,6 +3,7 @@ package io.highwater.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.highwater.broker.api.configs.Kafka3Topics;
 import io.vertx.core.Future;
 import java.util.HashMap;
 import java.util.List;

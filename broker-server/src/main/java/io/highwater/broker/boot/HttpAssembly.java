@@ -46,11 +46,10 @@ final class HttpAssembly {
                 : new OwnLogin(header, protocol == SecurityProtocol.SASL_PLAINTEXT && mechanism.equals("PLAIN"));
     }
 
-    /** Null without an authorizer: then everybody may ask everything. */
+    /** Null if HTTP knows no users: then everybody may ask everything. */
     static @Nullable HttpLogins logins(NodeParts node, StartSteps steps) {
         BrokerConfig config = node.config();
-        String authorizer = config.getString("authorizer.class.name");
-        if (authorizer == null || authorizer.isEmpty() || config.http().port() < 0) {
+        if (!(hasAuthorizer(config) || config.http().isLoginRequired()) || config.http().port() < 0) {
             return null;
         }
         ControlPlane controlPlane = node.controlPlane();
@@ -74,18 +73,24 @@ final class HttpAssembly {
                 controlPlane.authorizer(),
                 () -> controlPlane.image().offset() >= 0,
                 node.config().getLong("connection.failed.authentication.delay.ms"),
-                clientsLogIn(node.config()));
+                clientsLogIn(node.config()),
+                node.config().http().isLoginRequired());
     }
 
-    /** Why HTTP shows records to nobody; null if it shows them. Without an authorizer, HTTP knows no users. */
-    static @Nullable String whyNoRecords(BrokerConfig config, boolean hasAuthorizer) {
+    /** Why HTTP shows records to nobody; null if it shows them. */
+    static @Nullable String whyNoRecords(BrokerConfig config) {
         if (!config.getBoolean("highwater.http.records.enable")) {
             return "records are not shown, because highwater.http.records.enable is false";
         }
-        return !hasAuthorizer && clientsLogIn(config)
+        return !hasAuthorizer(config) && clientsLogIn(config)
                 ? "records are not shown, because this node has a secured listener, and no authorizer that says who"
                         + " may read them"
                 : null;
+    }
+
+    private static boolean hasAuthorizer(BrokerConfig config) {
+        String authorizer = config.getString("authorizer.class.name");
+        return authorizer != null && !authorizer.isEmpty();
     }
 
     private static boolean clientsLogIn(BrokerConfig config) {

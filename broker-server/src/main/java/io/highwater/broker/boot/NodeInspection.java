@@ -15,6 +15,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.security.authenticator.CredentialCache;
 import org.jspecify.annotations.Nullable;
 
 /** The state of a running node, for tests in the same JVM. Any thread. */
@@ -61,6 +62,10 @@ public final class NodeInspection {
     /** The latest metadata that this node knows. */
     public ClusterImage image() {
         return node.controlPlane().image();
+    }
+
+    CredentialCache scramUsers() {
+        return node.controlPlane().credentials().users();
     }
 
     /** How far this node is in the metadata log. */

@@ -48,6 +48,7 @@ public final class SecurityWarnings {
         if (config.http().port() >= 0
                 && !isLoopback(config.http().host())
                 && !hasAuthorizer
+                && !config.http().isLoginRequired()
                 && !config.isSet("highwater.http.token")) {
             findings.add("everybody on the network can ask for topics, groups and metrics over HTTP:"
                     + " set highwater.http.token, or highwater.http.host=127.0.0.1");
@@ -77,7 +78,7 @@ public final class SecurityWarnings {
                 findings.add("the settings of listener " + each.name() + " cannot be used: " + Reason.of(e));
             }
         }
-        if (hasAuthorizer) {
+        if (hasAuthorizer || config.http().isLoginRequired()) {
             addHttpBetweenBrokers(config, findings);
         }
         findings.addAll(ofCertificates(config, now));

@@ -144,7 +144,7 @@ final class StatusAssembly {
                         () -> records,
                         laggedMs ->
                                 hosted.get().forEach(each -> each.leaderSide().skipLagLimit(laggedMs)),
-                        HttpAssembly.whyNoRecords(config, rights != null),
+                        HttpAssembly.whyNoRecords(config),
                         thread));
     }
 

@@ -24,8 +24,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param options in their order
  * @param operands the words that are no options
+ * @param image has the node's settings in a container; null if the options name them
  */
-record Arguments(CommandTable command, List<Given> options, List<String> operands) {
+record Arguments(CommandTable command, List<Given> options, List<String> operands, @Nullable ImageNode image) {
+    Arguments(CommandTable command, List<Given> options, List<String> operands) {
+        this(command, options, operands, null);
+    }
+
     /** @param value empty for an option that takes none */
     record Given(Option option, String value) {
         String beforeEquals() {
@@ -118,7 +123,7 @@ record Arguments(CommandTable command, List<Given> options, List<String> operand
      * @throws StartRefusedException if the file cannot be read or a setting is invalid
      */
     BrokerConfig config() {
-        return config(false);
+        return image == null ? config(false) : image.config();
     }
 
     /** The same for a command that needs only a store, so that its file need not describe a node. */

@@ -252,6 +252,7 @@ enum CommandTable {
             new Row(SET, "for a new cluster: a setting of all nodes; can be repeated"),
             new Row(Option.SECURE, "for a new cluster: mutual TLS, so clients need a certificate, and rights")),
     /** For the launcher only. */
+    IMAGE("ACTION", "run the node that a container describes, for the start script of the image", ""),
     TRAIN("", "start and stop a node in a temporary directory, to make the class archive", "");
 
     /** An option, and what it means for one command. */

@@ -62,7 +62,7 @@ public final class Commands {
             return;
         }
         CommandTable command = ArgumentParser.commandOf(List.of(words));
-        if (command == CommandTable.START) {
+        if (command == CommandTable.START || (command == CommandTable.IMAGE && List.of(words).contains("start"))) {
             Thread.setDefaultUncaughtExceptionHandler(FatalErrors::onUncaught);
             Threads.create("highwater-class-loader", Commands::initializeSlowClasses)
                     .start();
@@ -99,7 +99,7 @@ public final class Commands {
 
     private static String logLevel(CommandTable command) {
         return switch (command) {
-            case DOCTOR, WHY, RESTORE, REBUILD_INDEX, TESTKIT -> "WARN";
+            case DOCTOR, IMAGE, WHY, RESTORE, REBUILD_INDEX, TESTKIT -> "WARN";
             case DRAIN, BALANCE, CAN_STOP, BACKUP -> "ERROR";
             case PRODUCE, CONSUME -> "OFF"; // they name each failure themselves
             default -> "INFO";
@@ -179,6 +179,7 @@ public final class Commands {
             case DEMO -> new DemoCommand(out, err);
             case LESSON -> new LessonCommand(Path.of(LessonCommand.DIR), out, err);
             case CLUSTER -> new ClusterCommand(out, err);
+            case IMAGE -> new ImageCommand(out, err);
             case TRAIN -> new TrainCommand();
         };
     }

@@ -15,7 +15,7 @@ final class Help {
     /** The commands that are for users. */
     static List<CommandTable> listed() {
         return Stream.of(CommandTable.values())
-                .filter(command -> command != CommandTable.TRAIN)
+                .filter(command -> command != CommandTable.TRAIN && command != CommandTable.IMAGE)
                 .toList();
     }
 

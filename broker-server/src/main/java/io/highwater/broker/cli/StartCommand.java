@@ -24,9 +24,10 @@ record StartCommand(PrintStream err) implements Command {
         if (arguments.has(Option.FORMAT)) {
             Broker.format(config, arguments.voters());
         }
+        ImageNode image = arguments.image();
         Broker broker;
         try {
-            broker = Broker.start(config, arguments.origin(), stop);
+            broker = image == null ? Broker.start(config, arguments.origin(), stop) : image.start(stop);
         } catch (StartRefusedException e) {
             awaitHalt(stop);
             if (stop.isAsked() && stop.exitCode() == 0) {
@@ -34,6 +35,9 @@ record StartCommand(PrintStream err) implements Command {
                 return 0;
             }
             throw e;
+        }
+        if (image != null) {
+            image.warnings(broker).forEach(warning -> Container.note("warning: " + warning));
         }
         // A container does not know the addresses at which a person reaches it.
         if (broker.isNew() && config.isBroker() && !Container.IS_ENTRY) {

@@ -2,7 +2,7 @@ package io.highwater.broker.cli;
 
 import io.highwater.broker.boot.Broker;
 import io.highwater.broker.boot.StopRequest;
-import io.highwater.broker.config.BrokerConfig;
+import io.highwater.broker.config.ImageSettings;
 import io.highwater.storage.dir.FileTree;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,7 +27,10 @@ final class TrainCommand implements Command {
     public int run(Arguments arguments) throws Exception {
         Path directory = Files.createTempDirectory("highwater-train-");
         try {
-            Broker broker = Broker.start(BrokerConfig.load(null, settings(directory)), "training", new StopRequest());
+            // As in a container, so that the archive also has the classes for that.
+            ImageNode node = ImageNode.of(
+                    new ImageSettings(variables(directory), directory, ImageSettings.Purpose.START, null, note -> {}));
+            Broker broker = node.start(new StopRequest());
             try {
                 boolean read = writeAndRead("127.0.0.1:" + broker.ports().get("PLAINTEXT"));
                 return read ? 0 : 1;
@@ -39,13 +42,14 @@ final class TrainCommand implements Command {
         }
     }
 
-    private static Map<String, String> settings(Path directory) {
-        Map<String, String> settings = new HashMap<>();
-        settings.put("listeners", "PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0");
-        settings.put("log.dirs", directory.toString());
-        settings.put("offsets.topic.num.partitions", "1");
-        settings.put("highwater.http.port", "0");
-        return settings;
+    private static Map<String, String> variables(Path directory) {
+        Map<String, String> variables = new HashMap<>();
+        variables.put("KAFKA_CFG_LISTENERS", "PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0");
+        variables.put("KAFKA_LOG_DIRS", directory.resolve("data").toString());
+        variables.put("KAFKA_OFFSETS_TOPIC_NUM_PARTITIONS", "1");
+        variables.put("KAFKA_HIGHWATER_HTTP_HOST", "127.0.0.1");
+        variables.put("KAFKA_HIGHWATER_HTTP_PORT", "0");
+        return variables;
     }
 
     private static boolean writeAndRead(String servers) throws Exception {

@@ -34,7 +34,7 @@ final class UsageRules {
         List<String> operands = arguments.operands();
         int maxOperands = switch (command) {
             case VERIFY, CLUSTER, LESSON -> Integer.MAX_VALUE;
-            case WHY, BACKUP, PRODUCE -> 2;
+            case WHY, BACKUP, PRODUCE, IMAGE -> 2;
             case DRAIN, CAN_STOP, RESTORE, CONSUME -> 1;
             default -> 0;
         };

@@ -92,13 +92,18 @@ public final class BrokerConfig {
         if (file != null && given.isEmpty()) {
             throw new IOException("it has no settings");
         }
+        return ofGiven(given, file != null, notes);
+    }
+
+    /** @param isFromFile whether the settings describe a whole node, and not only what differs from a single one */
+    static BrokerConfig ofGiven(Map<String, String> given, boolean isFromFile, @Nullable Consumer<String> notes) {
         if (notes != null && LoneBroker.appliesTo(given)) {
-            LoneBroker lone = new LoneBroker(given, file != null);
+            LoneBroker lone = new LoneBroker(given, isFromFile);
             lone.notes().forEach(notes);
             return of(Defaults.singleNode(lone.settings()));
         }
         try {
-            return of(file == null ? Defaults.singleNode(given) : given);
+            return of(isFromFile ? given : Defaults.singleNode(given));
         } catch (InvalidSettingException e) {
             throw ZooKeeperSettings.explain(e, given);
         }

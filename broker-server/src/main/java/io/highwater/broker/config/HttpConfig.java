@@ -7,6 +7,13 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 
 /** Where a node answers HTTP, and whose certificate it uses there. */
 public record HttpConfig(BrokerConfig config) {
+    static final String LOGIN_REQUIRED = "highwater.http.login.required";
+
+    /** {@code highwater.http.login.required}: whether the anonymous user gets only health checks. */
+    public boolean isLoginRequired() {
+        return config.getBoolean(LOGIN_REQUIRED);
+    }
+
     /** {@code highwater.http.host}, without the brackets that an IPv6 address may have there. */
     public String host() {
         return Hosts.plain(Objects.requireNonNull(config.getString("highwater.http.host")));

@@ -5,19 +5,18 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
+import org.apache.kafka.common.security.authenticator.SaslClientCallbackHandler;
 
 /** Turns the settings of a broker with ZooKeeper into those of a node that is its own controller, for the image. */
 final class LoneBroker {
     private static final String CONTROLLER = "CONTROLLER";
-    private static final String AUTHORIZER = "authorizer.class.name";
+    private static final String AUTHORIZER = DraftSettings.AUTHORIZER;
+    private static final String CLIENT_HANDLER = "sasl.client.callback.handler.class";
     private static final int CONTROLLER_PORT = 9093;
-    private static final int MIN_SEGMENT_BYTES = 1 << 20;
 
     private final Map<String, String> settings;
     private final List<String> notes = new ArrayList<>();
@@ -67,53 +66,12 @@ final class LoneBroker {
     }
 
     private void takeValuesOfKafka3() {
-        for (String name : List.copyOf(settings.keySet())) {
-            if (name.endsWith("callback.handler.class")) {
-                change(name, value -> value.replace(".oauthbearer.secured.", ".oauthbearer."));
-            } else if (name.matches(
-                    "(advertised\\.)?listeners|log\\.dirs|metric\\.reporters|sasl\\.enabled\\.mechanisms")) {
-                change(name, value -> value.replaceAll("^[\\s,]+|,[\\s,]*(?=,|$)", ""));
-            } else if (name.matches("remote\\.log\\.manager\\.(copier|expiration)\\.thread\\.pool\\.size")) {
-                change(name, value -> value.equals("-1") ? "10" : value);
-            }
-        }
-        change(
-                AUTHORIZER,
-                value -> value.matches("kafka\\.security\\.(authorizer\\.|auth\\.Simple)AclAuthorizer")
-                        ? "org.apache.kafka.metadata.authorizer.StandardAuthorizer"
-                        : value);
-        change(
-                "log.segment.bytes",
-                value -> value.matches("\\d{1,7}")
-                        ? Integer.toString(Math.max(MIN_SEGMENT_BYTES, Integer.parseInt(value)))
-                        : value);
-        change("num.replica.fetchers", value -> value.equals("0") ? "1" : value);
-        List.of("broker.id", "node.id").forEach(name -> change(name, value -> value.equals("-1") ? "1" : value));
+        Kafka3Settings.replaceValues(settings, notes::add);
+        Kafka3Settings.rename(settings, notes::add);
         copy("broker.id", "node.id");
         // The default of a single node would win over log.dir, and still has to where it has data.
         if (!Files.exists(Path.of(Defaults.DATA_DIRECTORY, "meta.properties"))) {
             copy("log.dir", "log.dirs");
-        }
-        rename("delegation.token.master.key", "delegation.token.secret.key");
-        rename(
-                "log.message.timestamp.difference.max.ms",
-                "log.message.timestamp.before.max.ms",
-                "log.message.timestamp.after.max.ms");
-    }
-
-    private void change(String name, UnaryOperator<String> toNew) {
-        String old = settings.getOrDefault(name, "").strip();
-        String now = toNew.apply(old);
-        if (!now.equals(old)) {
-            settings.put(name, now);
-            notes.add(name + " is " + now + " in place of " + old + ", which Kafka 4 does not take");
-        }
-    }
-
-    private void rename(String old, String... names) {
-        List.of(names).forEach(name -> copy(old, name));
-        if (settings.remove(old) != null) {
-            notes.add(old + " is taken for " + String.join(" and ", names));
         }
     }
 
@@ -133,24 +91,24 @@ final class LoneBroker {
         while (Pattern.compile(":" + port + "\\b").matcher(listeners).find()) {
             port++;
         }
+        boolean isSecured = new DraftSettings(settings).isSecured();
         settings.put(Listeners.LISTENERS, listeners + "," + CONTROLLER + "://127.0.0.1:" + port);
-        boolean hasAuthorizer = !settings.getOrDefault(AUTHORIZER, "").isBlank();
         List<String> protocols = new ArrayList<>(List.of(settings.getOrDefault(
                         Listeners.PROTOCOL_MAP,
                         "PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT,SASL_SSL:SASL_SSL")
                 .split(",", -1)));
         protocols.removeIf(entry -> entry.isBlank() || entry.strip().startsWith(CONTROLLER + ":"));
-        protocols.add(CONTROLLER + (hasAuthorizer ? ":SASL_PLAINTEXT" : ":PLAINTEXT"));
+        protocols.add(CONTROLLER + (isSecured ? ":SASL_PLAINTEXT" : ":PLAINTEXT"));
         settings.put(Listeners.PROTOCOL_MAP, String.join(",", protocols));
-        if (hasAuthorizer) {
+        if (isSecured) {
             addOwnUser();
         }
     }
 
-    /** The broker needs all rights at its controller. As {@code ANONYMOUS}, it would share them with clients. */
+    /** The broker needs all rights at its controller. Without a login, it would share them with all who reach that port. */
     private void addOwnUser() {
         String user = "node-" + UUID.randomUUID();
-        String prefix = "listener.name." + CONTROLLER.toLowerCase(Locale.ROOT) + ".";
+        String prefix = DraftSettings.prefixOf(CONTROLLER);
         settings.put("sasl.mechanism.controller.protocol", "PLAIN");
         settings.put(prefix + "sasl.enabled.mechanisms", "PLAIN");
         settings.put(
@@ -158,7 +116,12 @@ final class LoneBroker {
                 "org.apache.kafka.common.security.plain.PlainLoginModule required"
                         + " username=\"%1$s\" password=\"%2$s\" user_%1$s=\"%2$s\";"
                                 .formatted(user, UUID.randomUUID()));
-        settings.merge("super.users", "User:" + user, (given, own) -> given + ";" + own);
-        notes.add("super.users also has a random user, as which this broker logs in to its own controller");
+        if (settings.containsKey(CLIENT_HANDLER)) { // it is meant for the mechanism between brokers
+            settings.put(prefix + CLIENT_HANDLER, SaslClientCallbackHandler.class.getName());
+        }
+        if (!settings.getOrDefault(AUTHORIZER, "").isBlank()) {
+            settings.merge("super.users", "User:" + user, (given, own) -> given + ";" + own);
+            notes.add("super.users also has a random user, as which this broker logs in to its own controller");
+        }
     }
 }

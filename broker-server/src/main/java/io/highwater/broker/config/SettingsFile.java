@@ -7,6 +7,7 @@ import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -79,6 +80,50 @@ public final class SettingsFile {
                         .filter(name -> !Objects.equals(asUtf8.get(name), asLatin1.get(name)))
                         .toList());
         return isUtf8 ? asUtf8 : asLatin1;
+    }
+
+    /**
+     * What a text means as a value in a file. It may have several lines, and a backslash at its end stands for itself.
+     *
+     * @param name of the setting or variable, for the refusal
+     */
+    static String value(String name, String text) {
+        String line = text.replace("\r", "").replace("\\\n", "").replace("\n", "\\n");
+        int end = line.length();
+        while (end > 0 && line.charAt(end - 1) == '\\') {
+            end--;
+        }
+        try {
+            return parse("value=" + line + ((line.length() - end) % 2 == 0 ? "" : "\\"), Map.of())
+                    .getOrDefault("value", "");
+        } catch (IOException e) {
+            throw new InvalidSettingException(name, name + " has a malformed \\uXXXX escape: write a backslash as \\\\");
+        }
+    }
+
+    /** The text of a file with these settings. It is ASCII, so that every encoding reads it alike. */
+    static String write(Map<String, String> settings) {
+        StringBuilder text = new StringBuilder();
+        new TreeMap<>(settings)
+                .forEach((name, value) -> text.append(escaped(name).replaceAll("[ =:#!]", "\\\\$0"))
+                        .append(value.startsWith(" ") ? "=\\" : "=")
+                        .append(escaped(value))
+                        .append('\n'));
+        return text.toString();
+    }
+
+    private static String escaped(String text) {
+        StringBuilder escaped = new StringBuilder();
+        text.chars().forEach(each -> {
+            if (each == '\\' || each == '\n') {
+                escaped.append(each == '\n' ? "\\n" : "\\\\");
+            } else if (each < ' ' || each > '~') {
+                escaped.append("\\u").append(HexFormat.of().toHexDigits((char) each));
+            } else {
+                escaped.append((char) each);
+            }
+        });
+        return escaped.toString();
     }
 
     /** UTF-16 is converted to UTF-8. */

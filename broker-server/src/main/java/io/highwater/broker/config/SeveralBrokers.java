@@ -21,13 +21,22 @@ final class SeveralBrokers {
 
     private SeveralBrokers() {}
 
-    /** The sign and the variables to write instead, on one line; empty if the broker seems to be alone. */
+    /** The sign and what to do instead, on one line; empty if the broker seems to be alone. */
     static Optional<String> advice(Map<String, String> given) {
         return sign(given)
-                .map(sign -> sign + " suggests several brokers, which cannot find each other without ZooKeeper."
-                        + " In place of KAFKA_ZOOKEEPER_CONNECT, give each these variables, with every broker among the voters"
-                        + " (also if there is only one), and with KAFKA_CFG_ for KAFKA_ if the others begin so: "
-                        + String.join(" ", variables(given)));
+                .map(sign -> sign + " suggests several brokers, which cannot find each other without ZooKeeper. "
+                        + remedy(given));
+    }
+
+    /** Only the user has the passwords or certificates with which secured nodes can log in to their controllers. */
+    private static String remedy(Map<String, String> given) {
+        if (new DraftSettings(given).isSecured()) {
+            return "They need KRaft controllers, whose listener must be secured like the others, because whoever"
+                    + " reaches it can change the whole cluster: see docs/start/container.md and docs/operate/security.md";
+        }
+        return "In place of KAFKA_ZOOKEEPER_CONNECT, give each these variables, with every broker among the voters"
+                + " (also if there is only one), and with KAFKA_CFG_ for KAFKA_ if the others begin so: "
+                + String.join(" ", variables(given));
     }
 
     private static Optional<String> sign(Map<String, String> given) {

@@ -28,7 +28,7 @@ final class Variables {
     /** For one dynamic setting. The metadata of this node wait meanwhile. */
     static final long MAX_WAIT_MS = 10_000;
 
-    private static final long MAX_WAIT_FOR_FILE_MS = 120_000;
+    static final long MAX_WAIT_FOR_FILE_MS = 120_000;
     private static final Pattern WORD = Pattern.compile("[\\p{L}\\p{N}]+");
 
     /** Limits the threads that providers can keep for ever. Idle ones end. */

@@ -84,6 +84,20 @@ class LoneBrokerTest {
         assertThat(notes).anyMatch(note -> note.startsWith("warning: each broker is a cluster of its own"));
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                ACLS,
+                "listeners=SASL_PLAINTEXT://:9092",
+                "listeners=PLAINTEXT://:9092,SSL://:9094",
+                "listener.security.protocol.map=PLAINTEXT:SASL_SSL"
+            })
+    void securedBrokersAreAdvisedNoOpenController(String security) {
+        assertThatThrownBy(() -> load("broker.id=2", security))
+                .hasMessageContainingAll("suggests several brokers", "docs/operate/security.md")
+                .hasMessageNotContaining("PLAINTEXT");
+    }
+
     @Test
     void aRefusalBeginsWithItsOwnCause() {
         assertThatThrownBy(() -> load("num.partitions=many"))

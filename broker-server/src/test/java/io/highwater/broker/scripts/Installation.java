@@ -12,17 +12,11 @@ record Installation(Path home) {
 
     static Installation in(Path directory) throws IOException {
         Path home = directory.toRealPath();
-        for (String script : List.of(
-                "bin/highwater",
-                "packaging/image/run",
-                "packaging/image/data-folder.bash",
-                "packaging/image/bitnami.bash",
-                "packaging/image/bitnami-security.bash")) {
+        for (String script : List.of("bin/highwater", "packaging/image/run")) {
             Script.executable(
                     home.resolve(script),
                     Files.readString(Script.ROOT.resolve(script))
-                            .replace("/opt/highwater", home.toString())
-                            .replace("image_root=''", "image_root=" + home));
+                            .replace("/opt/highwater", home.toString()));
         }
         Files.writeString(home.resolve("built"), "1\n");
         Script.executable(home.resolve("echo/bin/java"), "#!/bin/sh\nprintf '%s\\n' \"$@\"; cat");

@@ -1,12 +1,12 @@
 package io.highwater.testkit;
 
+import io.highwater.broker.config.Kafka3Settings;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -67,14 +67,9 @@ final class SpringBrokerSettings {
     /** The defaults and names that Kafka 4 has changed. A value that it refuses leaves the broker to Kafka. */
     private void asKafka3() {
         plan.topicsAsInKafka3();
-        String difference = Objects.requireNonNullElse(
-                settings.remove("log.message.timestamp.difference.max.ms"), Long.toString(Long.MAX_VALUE));
-        setDefault("log.message.timestamp.before.max.ms", difference);
-        setDefault("log.message.timestamp.after.max.ms", difference);
-        String key = settings.remove("delegation.token.master.key");
-        if (key != null) {
-            setDefault("delegation.token.secret.key", key);
-        }
+        Kafka3Settings.rename(settings, note -> {});
+        setDefault("log.message.timestamp.before.max.ms", Long.MAX_VALUE);
+        setDefault("log.message.timestamp.after.max.ms", Long.MAX_VALUE);
     }
 
     private void asWithZooKeeper() {
@@ -85,10 +80,7 @@ final class SpringBrokerSettings {
         setDefault("default.replication.factor", spring.count());
         setDefault("offsets.topic.replication.factor", 1);
         setDefault("log.segment.delete.delay.ms", 1000);
-        settings.replace(
-                "authorizer.class.name",
-                "kafka.security.authorizer.AclAuthorizer",
-                "org.apache.kafka.metadata.authorizer.StandardAuthorizer");
+        settings.computeIfPresent("authorizer.class.name", (name, value) -> Kafka3Settings.authorizer(value));
         listen("PLAINTEXT", spring.ports());
     }
 

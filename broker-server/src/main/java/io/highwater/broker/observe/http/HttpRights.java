@@ -63,6 +63,7 @@ public final class HttpRights {
     private final BooleanSupplier isLoaded;
     private final long failureDelayMs;
     private final boolean clientsLogIn;
+    private final boolean isLoginRequired;
 
     /** Not the workers of Vert.x, which connect to other brokers. */
     private final Executor pluginThreads = PluginThreads.pool("http-rights", PluginThreads.MAX_THREADS);
@@ -79,6 +80,7 @@ public final class HttpRights {
      * @param isLoaded whether the node knows its users and ACLs
      * @param failureDelayMs {@code connection.failed.authentication.delay.ms}
      * @param clientsLogIn whether a listener asks who its clients are. Then nobody reads records without a name
+     * @param isLoginRequired whether nobody gets anything without a name
      */
     public HttpRights(
             Vertx vertx,
@@ -86,7 +88,9 @@ public final class HttpRights {
             Authorizer authorizer,
             BooleanSupplier isLoaded,
             long failureDelayMs,
-            boolean clientsLogIn) {
+            boolean clientsLogIn,
+            boolean isLoginRequired) {
+        this.isLoginRequired = isLoginRequired;
         this.clientsLogIn = clientsLogIn;
         this.vertx = vertx;
         this.logins = logins;
@@ -192,8 +196,7 @@ public final class HttpRights {
 
     /** Where clients authenticate, the anonymous user has no right on a topic or group, whatever the ACLs say. */
     private boolean mustLogIn(Caller caller, Access access) {
-        return clientsLogIn
-                && access.type() != ResourceType.CLUSTER
+        return (isLoginRequired || (clientsLogIn && access.type() != ResourceType.CLUSTER))
                 && caller.principal().equals(KafkaPrincipal.ANONYMOUS);
     }
 

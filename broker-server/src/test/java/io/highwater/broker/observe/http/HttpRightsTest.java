@@ -110,7 +110,7 @@ class HttpRightsTest {
                         new Metrics(1, TestMetrics.USUAL),
                         () -> null,
                         security,
-                        new HttpRights(vertx, logins, new ByName(), () -> isLoaded, 1, true),
+                        new HttpRights(vertx, logins, new ByName(), () -> isLoaded, 1, true, false),
                         List.of(() -> List.of(Route.get("/broken", HttpRightsTest::failOnPurpose))),
                         MemoryBudget.ofProcess())
                 .start(vertx.getOrCreateContext(), "127.0.0.1", 0)
@@ -215,7 +215,7 @@ class HttpRightsTest {
         try (SmallEndpoint node = new SmallEndpoint()) {
             node.start(
                     () -> List.of(Route.get("/", request -> HttpEndpoint.answerReadiness(request, null))),
-                    new HttpRights(node.vertx, logins, new ByName(), () -> arrived.incrementAndGet() > 0, 1, true));
+                    new HttpRights(node.vertx, logins, new ByName(), () -> arrived.incrementAndGet() > 0, 1, true, false));
             List<Socket> fleet = new ArrayList<>();
             for (int i = 0; i < 100; i++) {
                 String login = "Authorization: " + basic(SlowPasswords.USER + ":" + i) + "\r\nHost:";

@@ -1,11 +1,12 @@
-package io.highwater.broker.scripts;
+package io.highwater.broker.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.highwater.broker.config.ImageSettings.Purpose;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Where the image keeps the data if no setting says so. The lines of the mounts are as Docker and containerd make them. */
 @EnabledOnOs(OS.LINUX)
-class ImageDataFolderTest {
+class DataFolderTest {
     private static final String OWN = "/var/lib/kafka/data";
     private static final String BITNAMI = "/bitnami/kafka/data";
     private static final String APACHE = "/tmp/kafka-logs";
@@ -52,8 +53,7 @@ class ImageDataFolderTest {
     @TempDir
     Path directory;
 
-    private final List<String> roots = new ArrayList<>();
-    private final List<String> expected = new ArrayList<>();
+    private int containers;
 
     @Test
     void aMountThatOutlivesTheContainerGetsTheData() throws Exception {
@@ -65,7 +65,6 @@ class ImageDataFolderTest {
                 expect(MOUNTS.get(point).equals(BITNAMI) ? BITNAMI : OWN, List.of(kind.formatted(point)));
             }
         }
-        assertChoices();
     }
 
     @Test
@@ -75,7 +74,6 @@ class ImageDataFolderTest {
                 expect(folder, List.of(NAMED.formatted(point)), folder);
             }
         }
-        assertChoices();
     }
 
     @Test
@@ -95,7 +93,6 @@ class ImageDataFolderTest {
             }
             expect(first, List.of(NAMED.formatted("/tmp"), NAMED.formatted(first)));
         }
-        assertChoices();
     }
 
     @Test
@@ -103,7 +100,6 @@ class ImageDataFolderTest {
         List<String> both = List.of(NAMED.formatted("/tmp"), NAMED.formatted(OWN));
         expect(OWN, both, APACHE, OWN);
         expect(APACHE + " and " + OWN + " both are mounted for data", both, APACHE);
-        assertChoices();
     }
 
     @Test
@@ -171,20 +167,38 @@ class ImageDataFolderTest {
         assertThat(start()).contains("log.dirs=" + APACHE).doesNotContain("is mounted");
     }
 
-    private String start(String... variables) throws Exception {
-        return Installation.in(directory)
-                .echo(List.of(variables), "packaging/image/run")
-                .endsWith(0);
+    @Test
+    void aCheckLeavesASharedTmpToTheNodeThatStartsFirst() throws Exception {
+        container(directory, List.of(NAMED.formatted("/tmp")));
+
+        assertThat(run(directory, Purpose.CHECK, "KAFKA_NODE_ID=2")).contains("log.dirs=" + APACHE);
+        assertThat(start("KAFKA_NODE_ID=1")).contains("log.dirs=" + APACHE);
+        assertThat(run(directory, Purpose.CHECK, "KAFKA_NODE_ID=2")).contains("log.dirs=" + OWN);
+    }
+
+    private String start(String... variables) {
+        return run(directory, Purpose.START, variables);
+    }
+
+    /** The setting in the first line, and then the notes. */
+    private static String run(Path root, Purpose purpose, String... variables) {
+        TestContainer container = new TestContainer(root);
+        ImageSettings settings = container.read(purpose, null, List.of(variables));
+        BrokerConfig config = settings.config(new ImageFormat(false, null, List.of(), List.of()));
+        return "log.dirs=" + config.raw().get("log.dirs") + "\n" + container.notes();
     }
 
     private void expect(String choice, List<String> mounts, String... withData) throws IOException {
-        Path root = directory.resolve("root-" + roots.size());
+        Path root = directory.resolve("root-" + containers++);
         container(root, mounts);
         for (String folder : withData) {
             Files.createFile(Files.createDirectories(Path.of(root + folder)).resolve("meta.properties"));
         }
-        roots.add(root.toString());
-        expected.add(root.getFileName() + " " + choice);
+        if (choice.contains(" both ")) {
+            assertThatThrownBy(() -> run(root, Purpose.START)).hasMessageStartingWith(choice + ". ");
+        } else {
+            assertThat(run(root, Purpose.START)).as("%s", mounts).startsWith("log.dirs=" + choice + "\n");
+        }
     }
 
     /** Like every container of the image, it has an anonymous volume, which a mount can replace. */
@@ -199,21 +213,5 @@ class ImageDataFolderTest {
                                 mounts.stream())
                         .map(line -> "2 1 8:1 " + line)
                         .toList());
-    }
-
-    private void assertChoices() throws Exception {
-        List<String> command =
-                new ArrayList<>(List.of("bash", "-euc", """
-                . "$0"
-                die() { echo "${1%%. *}"; exit; }
-                metadata_dir=
-                for image_root; do (printf '%s ' "${image_root##*/}"; choose_data_folder; echo "$log_dirs"); done
-                """, Script.ROOT + "/packaging/image/data-folder.bash"));
-        command.addAll(roots);
-
-        assertThat(Script.start(directory, List.of(), command.toArray())
-                        .endsWith(0)
-                        .lines())
-                .containsExactlyElementsOf(expected);
     }
 }

@@ -1,9 +1,12 @@
-package io.highwater.testkit;
+package io.highwater.broker.api.configs;
 
+import static io.highwater.broker.config.Kafka3Settings.SEGMENT_BYTES;
+import static io.highwater.broker.config.Kafka3Settings.SMALL_SEGMENT_BYTES;
+
+import io.highwater.broker.config.Kafka3Settings;
 import io.vertx.core.Future;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -11,6 +14,7 @@ import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
@@ -18,28 +22,11 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
 /** Takes the settings of topics that Kafka 3 accepts and Kafka 4 refuses, by giving the broker others of the same effect. */
-final class Kafka3Topics {
-    private static final String SEGMENT_BYTES = "segment.bytes";
-
-    /** Has no lower limit, and wins. */
-    private static final String SMALL_SEGMENT_BYTES = "internal.segment.bytes";
-
-    private static final int MIN_SEGMENT_BYTES_OF_3 = 14;
-    private static final int MIN_SEGMENT_BYTES_OF_4 = 1 << 20;
-
-    /** The first two concern only clients that are too old for Kafka 4. */
-    private static final Map<String, List<String>> SUCCESSORS = Map.of(
-            "message.format.version",
-            List.of(),
-            "message.downconversion.enable",
-            List.of(),
-            "message.timestamp.difference.max.ms",
-            List.of("message.timestamp.before.max.ms", "message.timestamp.after.max.ms"));
-
+public final class Kafka3Topics {
     private Kafka3Topics() {}
 
     /** Changes the request before its handler gets it, and the response afterwards. */
-    static Future<@Nullable ApiMessage> answer(ApiMessage request, Supplier<Future<@Nullable ApiMessage>> handler) {
+    public static Future<@Nullable ApiMessage> answer(ApiMessage request, Supplier<Future<@Nullable ApiMessage>> handler) {
         if (request instanceof CreateTopicsRequestData create) {
             create.topics()
                     .forEach(topic -> rename(
@@ -60,20 +47,14 @@ final class Kafka3Topics {
                     .filter(resource -> isTopic(resource.resourceType()))
                     .forEach(topic -> renameChanges(topic.configs()));
         }
+        if (!(request instanceof DescribeConfigsRequestData)) {
+            return handler.get();
+        }
         return handler.get().andThen(response -> {
             if (response.result() instanceof DescribeConfigsResponseData described) {
                 described.results().forEach(result -> showSmallSegments(result.configs()));
             }
         });
-    }
-
-    private static List<String> namesFor(String name, @Nullable String value) {
-        if (name.equals(SEGMENT_BYTES) && value != null && value.strip().matches("\\d{1,7}")) {
-            int bytes = Integer.parseInt(value.strip());
-            return List.of(
-                    bytes >= MIN_SEGMENT_BYTES_OF_3 && bytes < MIN_SEGMENT_BYTES_OF_4 ? SMALL_SEGMENT_BYTES : name);
-        }
-        return SUCCESSORS.getOrDefault(name, List.of(name));
     }
 
     private static void renameChanges(Collection<AlterableConfig> changes) {
@@ -96,7 +77,7 @@ final class Kafka3Topics {
             BiFunction<T, String, T> copyNamed) {
         List<String> given = entries.stream().map(nameOf).toList();
         for (T entry : List.copyOf(entries)) {
-            List<String> names = namesFor(nameOf.apply(entry), valueOf.apply(entry));
+            List<String> names = Kafka3Settings.namesForTopic(nameOf.apply(entry), valueOf.apply(entry));
             if (!names.contains(nameOf.apply(entry))) {
                 entries.remove(entry);
                 names.stream()

@@ -1,0 +1,74 @@
+package io.highwater.broker.cli;
+
+import io.highwater.broker.boot.Reason;
+import io.highwater.broker.boot.StartRefusedException;
+import io.highwater.broker.config.ImageSettings;
+import io.highwater.broker.config.ImageSettings.Purpose;
+import io.highwater.broker.config.InvalidSettingException;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * {@code highwater image ACTION}, which the start script of the container image runs: {@code start}, {@code start saved},
+ * {@code doctor}, or {@code settings}, which prints them. The settings come from the container, not from options.
+ */
+record ImageCommand(PrintStream out, PrintStream err) implements Command {
+    private static final String LOGIN_FILE = "java.security.auth.login.config";
+
+    private static final Map<List<String>, Purpose> ACTIONS = Map.of(
+            List.of("start"), Purpose.START,
+            List.of("start", "saved"), Purpose.START_SAVED,
+            List.of("doctor"), Purpose.CHECK,
+            List.of("settings"), Purpose.SAVE);
+
+    @Override
+    public int run(Arguments arguments) throws InterruptedException, WrongUsageException {
+        Purpose purpose = ACTIONS.get(arguments.operands());
+        if (purpose == null) {
+            throw new WrongUsageException("image takes start, doctor or settings");
+        }
+        ImageNode node;
+        try {
+            String loginFile = purpose == Purpose.SAVE ? loginFileOfNode() : System.getProperty(LOGIN_FILE);
+            ImageSettings settings =
+                    new ImageSettings(System.getenv(), Path.of("/"), purpose, loginFile, Container::note);
+            if (purpose == Purpose.SAVE) {
+                out.print(settings.asFile());
+                return out.checkError() ? 1 : 0;
+            }
+            useLoginFile(settings.loginFile());
+            node = ImageNode.of(settings);
+        } catch (InvalidSettingException e) {
+            throw new StartRefusedException(Reason.of(e), e);
+        }
+        if (purpose == Purpose.CHECK) {
+            return new DoctorCommand(out).run(node.arguments(CommandTable.DOCTOR));
+        }
+        node.storeFirstUsers(out);
+        return new StartCommand(err).run(node.arguments(CommandTable.START));
+    }
+
+    private static void useLoginFile(@Nullable String file) {
+        if (file == null) {
+            System.clearProperty(LOGIN_FILE);
+        } else {
+            System.setProperty(LOGIN_FILE, file);
+        }
+    }
+
+    /** The JVM that prints the settings does not get the node's options. */
+    private static @Nullable String loginFileOfNode() {
+        Pattern option = Pattern.compile("-D" + Pattern.quote(LOGIN_FILE) + "=(\\S+)");
+        return Stream.of("FOR_NODES_JAVA_TOOL_OPTIONS", "FOR_NODES_JDK_JAVA_OPTIONS", "KAFKA_OPTS", "EXTRA_ARGS", "JAVA_OPTS")
+                .flatMap(name ->
+                        option.matcher(System.getenv().getOrDefault(name, "")).results())
+                .map(found -> found.group(1))
+                .reduce((earlier, later) -> later)
+                .orElse(null);
+    }
+}

@@ -1,0 +1,83 @@
+package io.highwater.broker.cli;
+
+import io.highwater.broker.api.RequestInterceptor;
+import io.highwater.broker.api.configs.Kafka3Topics;
+import io.highwater.broker.boot.Broker;
+import io.highwater.broker.boot.Node;
+import io.highwater.broker.boot.Reason;
+import io.highwater.broker.boot.StartRefusedException;
+import io.highwater.broker.boot.StopRequest;
+import io.highwater.broker.boot.StoredPasswords;
+import io.highwater.broker.boot.TestHooks;
+import io.highwater.broker.config.BrokerConfig;
+import io.highwater.broker.config.ImageFormat;
+import io.highwater.broker.config.ImageSettings;
+import io.highwater.controlplane.ControlPlaneException;
+import io.highwater.controlplane.format.NodeFormat;
+import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The node that a container describes. {@code doctor} and {@code start} get the same configuration and options from it. */
+record ImageNode(ImageSettings settings, ImageFormat format, BrokerConfig config) {
+    static ImageNode of(ImageSettings settings) {
+        ImageFormat format = settings.format();
+        return new ImageNode(settings, format, settings.config(format));
+    }
+
+    /** For {@code start} or {@code doctor}. */
+    Arguments arguments(CommandTable command) throws WrongUsageException {
+        return parse(command, formats() ? List.of(Option.FORMAT.toString()) : List.of());
+    }
+
+    /** Only a format can add users. */
+    void storeFirstUsers(PrintStream out) throws WrongUsageException {
+        if (format.users().isEmpty()) {
+            return;
+        }
+        List<String> options = new ArrayList<>(List.of(Option.IGNORE_FORMATTED.toString()));
+        format.users().forEach(user -> options.addAll(List.of(Option.ADD_SCRAM.toString(), user.asOption())));
+        int unused = new FormatCommand(out).run(parse(CommandTable.FORMAT, options));
+    }
+
+    /** Starts the formatted node. A broker from ZooKeeper's time takes the settings of topics that Kafka 3 took. */
+    Broker start(StopRequest stop) {
+        RequestInterceptor kafka3 = (request, loop, onward) -> Kafka3Topics.answer(request.body(), onward);
+        TestHooks none = TestHooks.NONE;
+        return Broker.start(
+                config,
+                settings.origin(),
+                stop,
+                settings.isLoneBroker()
+                        ? new TestHooks(kafka3, none.peerAddresses(), none.authorizer(), none.events(), 0)
+                        : none);
+    }
+
+    /** What only the metadata of the running node show. */
+    List<String> warnings(Broker started) {
+        return config.isBroker()
+                ? StoredPasswords.warnings(started, settings.scramUsers(), settings.usersWithDefaults())
+                : List.of();
+    }
+
+    /**
+     * One of several controllers formats a new volume only if it is told to. Any other node does that by itself, and
+     * refuses a missing metadata log, which a format would replace by an empty one.
+     */
+    private boolean formats() {
+        try {
+            return format.isNew() || !NodeFormat.formatsAtStart(Node.settings(config));
+        } catch (ControlPlaneException e) {
+            throw new StartRefusedException(Reason.of(e), e);
+        }
+    }
+
+    private Arguments parse(CommandTable command, List<String> formatOptions) throws WrongUsageException {
+        List<String> words = new ArrayList<>(List.of(command.toString()));
+        if (!formatOptions.isEmpty()) {
+            words.addAll(formatOptions);
+            words.addAll(format.voterOptions());
+        }
+        return new Arguments(command, ArgumentParser.parse(words).options(), List.of(), this);
+    }
+}
