@@ -49,7 +49,8 @@ final class HttpAssembly {
     /** Null if HTTP knows no users: then everybody may ask everything. */
     static @Nullable HttpLogins logins(NodeParts node, StartSteps steps) {
         BrokerConfig config = node.config();
-        if (!(hasAuthorizer(config) || config.http().isLoginRequired()) || config.http().port() < 0) {
+        if (!(hasAuthorizer(config) || config.http().isLoginRequired())
+                || config.http().port() < 0) {
             return null;
         }
         ControlPlane controlPlane = node.controlPlane();

@@ -26,7 +26,11 @@ import org.jspecify.annotations.Nullable;
  * @param operands the words that are no options
  * @param image has the node's settings in a container; null if the options name them
  */
-record Arguments(CommandTable command, List<Given> options, List<String> operands, @Nullable ImageNode image) {
+record Arguments(
+        CommandTable command,
+        List<Given> options,
+        List<String> operands,
+        @Nullable ImageNode image) {
     Arguments(CommandTable command, List<Given> options, List<String> operands) {
         this(command, options, operands, null);
     }

@@ -62,7 +62,8 @@ public final class Commands {
             return;
         }
         CommandTable command = ArgumentParser.commandOf(List.of(words));
-        if (command == CommandTable.START || (command == CommandTable.IMAGE && List.of(words).contains("start"))) {
+        if (command == CommandTable.START
+                || (command == CommandTable.IMAGE && List.of(words).contains("start"))) {
             Thread.setDefaultUncaughtExceptionHandler(FatalErrors::onUncaught);
             Threads.create("highwater-class-loader", Commands::initializeSlowClasses)
                     .start();

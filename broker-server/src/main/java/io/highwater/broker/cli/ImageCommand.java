@@ -64,7 +64,12 @@ record ImageCommand(PrintStream out, PrintStream err) implements Command {
     /** The JVM that prints the settings does not get the node's options. */
     private static @Nullable String loginFileOfNode() {
         Pattern option = Pattern.compile("-D" + Pattern.quote(LOGIN_FILE) + "=(\\S+)");
-        return Stream.of("FOR_NODES_JAVA_TOOL_OPTIONS", "FOR_NODES_JDK_JAVA_OPTIONS", "KAFKA_OPTS", "EXTRA_ARGS", "JAVA_OPTS")
+        return Stream.of(
+                        "FOR_NODES_JAVA_TOOL_OPTIONS",
+                        "FOR_NODES_JDK_JAVA_OPTIONS",
+                        "KAFKA_OPTS",
+                        "EXTRA_ARGS",
+                        "JAVA_OPTS")
                 .flatMap(name ->
                         option.matcher(System.getenv().getOrDefault(name, "")).results())
                 .map(found -> found.group(1))

@@ -14,7 +14,9 @@ import io.highwater.broker.config.ImageFormat;
 import io.highwater.broker.config.ImageSettings;
 import io.highwater.controlplane.ControlPlaneException;
 import io.highwater.controlplane.format.NodeFormat;
+import io.highwater.storage.dir.DirectoryIdentity;
 import java.io.PrintStream;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -61,12 +63,14 @@ record ImageNode(ImageSettings settings, ImageFormat format, BrokerConfig config
     }
 
     /**
-     * One of several controllers formats a new volume only if it is told to. Any other node does that by itself, and
-     * refuses a missing metadata log, which a format would replace by an empty one.
+     * A new volume is formatted at each start, as in Bitnami's image. Not so a separate one for the metadata log of the
+     * only voter, which has nowhere to copy that from.
      */
     private boolean formats() {
         try {
-            return format.isNew() || !NodeFormat.formatsAtStart(Node.settings(config));
+            return format.isNew()
+                    || Files.exists(config.metadataLogDir().resolve(DirectoryIdentity.FILE_NAME))
+                    || !NodeFormat.formatsAtStart(Node.settings(config));
         } catch (ControlPlaneException e) {
             throw new StartRefusedException(Reason.of(e), e);
         }

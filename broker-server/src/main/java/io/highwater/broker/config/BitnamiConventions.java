@@ -89,7 +89,9 @@ final class BitnamiConventions {
         if (loginFile == null && files.configFile(LOGIN_FILE).isEmpty() && Files.exists(older.resolve(LOGIN_FILE))) {
             throw misplaced(older.resolve(LOGIN_FILE));
         }
-        for (Path folder : hasSettingsFile ? List.<Path>of() : List.of(older, files.mountedConfig().resolve("kraft"))) {
+        for (Path folder : hasSettingsFile
+                ? List.<Path>of()
+                : List.of(older, files.mountedConfig().resolve("kraft"))) {
             Path file = folder.resolve(ImageFiles.SERVER_PROPERTIES);
             if (Files.exists(file) && maySecure(file)) {
                 throw misplaced(file);
@@ -164,10 +166,13 @@ final class BitnamiConventions {
 
     /** With three controllers or more, internal topics keep their three replicas. */
     private void defaultReplicas() {
-        if (Listeners.entries(settings.get(Quorum.VOTERS, Quorum.BOOTSTRAP_SERVERS)).size() >= 3) {
+        if (Listeners.entries(settings.get(Quorum.VOTERS, Quorum.BOOTSTRAP_SERVERS))
+                        .size()
+                >= 3) {
             return;
         }
-        // A node without roles has this default anyway, and only the user's own value shows that it is meant to be alone.
+        // A node without roles has this default anyway, and only the user's own value shows that it is meant to be
+        // alone.
         if (settings.has(DraftSettings.ROLES)) {
             settings.setDefault("offsets.topic.replication.factor", "1");
         }

@@ -118,7 +118,8 @@ final class BitnamiUsers {
     private List<User> clients() {
         List<String> userVariables = variables.named("KAFKA_(BROKER_USER|CLIENT_USERS?)");
         List<String> passwordVariables = variables.named("KAFKA_(BROKER_PASSWORD|CLIENT_PASSWORDS?)");
-        List<String> names = userVariables.isEmpty() ? List.of(Role.CLIENT.defaultUser) : words(variables, userVariables);
+        List<String> names =
+                userVariables.isEmpty() ? List.of(Role.CLIENT.defaultUser) : words(variables, userVariables);
         List<String> passwords = passwordVariables.isEmpty() ? List.of("") : words(variables, passwordVariables);
         if (names.size() != passwords.size()) {
             String users = userVariables.isEmpty() ? "KAFKA_CLIENT_USERS" : String.join(" with ", userVariables);
@@ -202,7 +203,8 @@ final class BitnamiUsers {
                 case CONTROLLER -> settings.get(CONTROLLER_MECHANISM);
             };
             for (String mechanism : Listeners.entries(mechanisms)) {
-                if (isScram(mechanism) && users.stream().noneMatch(user -> user.password().isEmpty())) {
+                if (isScram(mechanism)
+                        && users.stream().noneMatch(user -> user.password().isEmpty())) {
                     use(role).forEach(user -> store(mechanism, user));
                 }
             }

@@ -104,8 +104,9 @@ final class DataFolder {
                 .flatMap(known -> ownMount(known).stream())
                 .findFirst();
         if (unused.isPresent()) {
-            notes.accept(loss + ", although " + unused.get().point() + " is mounted. To keep them, copy them to a volume"
-                    + " while the node is stopped, and mount that on " + folder);
+            notes.accept(
+                    loss + ", although " + unused.get().point() + " is mounted. To keep them, copy them to a volume"
+                            + " while the node is stopped, and mount that on " + folder);
         } else if (isInMountedTmp(APACHE)) {
             notes.accept(loss + ". To keep them in the mounted /tmp, name a folder of this node in KAFKA_LOG_DIRS");
         }
@@ -130,8 +131,8 @@ final class DataFolder {
 
     private boolean isOfOtherNode(String folder, String nodeId) {
         String owner = ImageFiles.identity(files.at(folder), "node.id");
-        boolean isOther =
-                (owner + ":" + nodeId).matches("\\d{1,10}:\\d{1,10}") && Long.parseLong(owner) != Long.parseLong(nodeId);
+        boolean isOther = (owner + ":" + nodeId).matches("\\d{1,10}:\\d{1,10}")
+                && Long.parseLong(owner) != Long.parseLong(nodeId);
         if (isOther) {
             notes.accept(folder + " is not used: it has the data of node " + owner);
         }

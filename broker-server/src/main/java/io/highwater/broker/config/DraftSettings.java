@@ -55,7 +55,8 @@ final class DraftSettings {
     /** The security protocol of each listener, also of those at which this node only calls controllers. */
     Map<String, String> protocols() {
         Map<String, String> protocols = new LinkedHashMap<>();
-        Stream.concat(namesIn(Listeners.LISTENERS).stream(), namesIn(Listeners.CONTROLLER_NAMES).stream())
+        List<String> own = has(Listeners.LISTENERS) ? namesIn(Listeners.LISTENERS) : List.of("PLAINTEXT");
+        Stream.concat(own.stream(), namesIn(Listeners.CONTROLLER_NAMES).stream())
                 .forEach(name -> protocols.put(name, name));
         for (String entry : Listeners.entries(get(Listeners.PROTOCOL_MAP))) {
             protocols.replace(nameIn(entry), Listeners.upper(entry.substring(entry.indexOf(':') + 1)));

@@ -43,7 +43,8 @@ public record ImageFormat(boolean isNew, @Nullable String clusterId, List<String
                 variables.note("the cluster id " + given + " is ignored: the data have " + stored);
             }
             // A variable that begins a quorum is left over from the first start.
-            return new ImageFormat(false, null, variables.get(FIRST_VOTER).equals("none") ? JOINING : List.of(), List.of());
+            return new ImageFormat(
+                    false, null, variables.get(FIRST_VOTER).equals("none") ? JOINING : List.of(), List.of());
         }
         if (stored.isEmpty() && file != null) {
             refuseDataOfOlderImage(variables, settings, file);

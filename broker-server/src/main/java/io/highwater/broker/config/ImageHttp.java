@@ -26,13 +26,15 @@ final class ImageHttp {
             return;
         }
         if (!inFile.isEmpty()) {
-            variables.note(HOST + "=" + inFile + " is ignored, and HTTP listens on all addresses, because this container"
-                    + " does not have that one: set " + VARIABLE);
+            variables.note(
+                    HOST + "=" + inFile + " is ignored, and HTTP listens on all addresses, because this container"
+                            + " does not have that one: set " + VARIABLE);
         }
         if (wouldBeMoreOpen(settings) && !settings.all().containsKey(HttpConfig.LOGIN_REQUIRED)) {
             settings.set(HttpConfig.LOGIN_REQUIRED, "true");
-            variables.note("HTTP needs a login, as all listeners for clients do; only health checks need none. To change"
-                    + " that, set highwater.http.token, or " + HttpConfig.LOGIN_REQUIRED + "=false");
+            variables.note(
+                    "HTTP needs a login, as all listeners for clients do; only health checks need none. To change"
+                            + " that, set highwater.http.token, or " + HttpConfig.LOGIN_REQUIRED + "=false");
         }
     }
 

@@ -195,7 +195,9 @@ public final class ImageSettings {
     }
 
     private Path secret(String variable) {
-        return variables.files().at("/etc/kafka/secrets/" + variables.get(variable).strip());
+        return variables
+                .files()
+                .at("/etc/kafka/secrets/" + variables.get(variable).strip());
     }
 
     /** The other images write variables into a properties file. A node that runs alone takes them as they are. */

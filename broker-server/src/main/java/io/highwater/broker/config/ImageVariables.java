@@ -38,15 +38,17 @@ final class ImageVariables {
             Pattern.compile("KAFKA_((BROKER|CLIENT)_(USER|PASSWORD)|CLIENT_LISTENER)");
 
     /** The others for which Bitnami's image also takes a file. The start script reads those for the JVM. */
-    private static final Pattern MAY_HAVE_FILE = Pattern.compile("KAFKA_((KRAFT_)?CLUSTER_ID|CFG_((ADVERTISED_)?LISTENERS"
-            + "|LISTENER_SECURITY_PROTOCOL_MAP|SASL_ENABLED_MECHANISMS|SASL_MECHANISM_INTER_BROKER_PROTOCOL"
-            + "|AUTO_CREATE_TOPICS_ENABLE))");
+    private static final Pattern MAY_HAVE_FILE =
+            Pattern.compile("KAFKA_((KRAFT_)?CLUSTER_ID|CFG_((ADVERTISED_)?LISTENERS"
+                    + "|LISTENER_SECURITY_PROTOCOL_MAP|SASL_ENABLED_MECHANISMS|SASL_MECHANISM_INTER_BROKER_PROTOCOL"
+                    + "|AUTO_CREATE_TOPICS_ENABLE))");
 
     /** Those that the launcher or another class reads, and two that say nothing. */
-    private static final Pattern NO_SETTING = Pattern.compile("KAFKA_(BROKER_ID|(KRAFT_)?CLUSTER_ID|ENABLE_KRAFT|VERSION"
-            + "|SSL_(KEY|TRUST)STORE_FILENAME|SSL_(KEY|KEYSTORE|TRUSTSTORE)_CREDENTIALS"
-            + "|((HEAP|JVM_PERFORMANCE|GC_LOG|JMX|LOG4J)_)?OPTS|DEBUG|JMX_(PORT|HOSTNAME)"
-            + "|LOG4J_(ROOT_LOGLEVEL|LOGGERS)|TOOLS_LOG4J_LOGLEVEL)");
+    private static final Pattern NO_SETTING =
+            Pattern.compile("KAFKA_(BROKER_ID|(KRAFT_)?CLUSTER_ID|ENABLE_KRAFT|VERSION"
+                    + "|SSL_(KEY|TRUST)STORE_FILENAME|SSL_(KEY|KEYSTORE|TRUSTSTORE)_CREDENTIALS"
+                    + "|((HEAP|JVM_PERFORMANCE|GC_LOG|JMX|LOG4J)_)?OPTS|DEBUG|JMX_(PORT|HOSTNAME)"
+                    + "|LOG4J_(ROOT_LOGLEVEL|LOGGERS)|TOOLS_LOG4J_LOGLEVEL)");
 
     private final Map<String, String> variables;
     private final Consumer<String> notes;
@@ -207,7 +209,8 @@ final class ImageVariables {
     }
 
     private static boolean isOfBitnami(String name) {
-        return OF_BITNAMI.matcher(name).matches() || OF_OLD_BITNAMI.matcher(name).matches();
+        return OF_BITNAMI.matcher(name).matches()
+                || OF_OLD_BITNAMI.matcher(name).matches();
     }
 
     private static String without(String name, String suffix) {

@@ -97,7 +97,8 @@ public final class SettingsFile {
             return parse("value=" + line + ((line.length() - end) % 2 == 0 ? "" : "\\"), Map.of())
                     .getOrDefault("value", "");
         } catch (IOException e) {
-            throw new InvalidSettingException(name, name + " has a malformed \\uXXXX escape: write a backslash as \\\\");
+            throw new InvalidSettingException(
+                    name, name + " has a malformed \\uXXXX escape: write a backslash as \\\\");
         }
     }
 

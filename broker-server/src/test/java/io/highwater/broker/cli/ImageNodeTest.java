@@ -95,9 +95,10 @@ class ImageNodeTest {
     }
 
     static Stream<Setup> setups() {
-        return Stream.of(Style.values()).flatMap(style -> Stream.of("", "PLAIN", "SCRAM-SHA-256", "OAUTHBEARER")
-                .flatMap(mechanism -> Stream.of(0, 1, 2, 3)
-                        .map(flags -> new Setup(style, mechanism, flags % 2 == 1, flags >= 2))));
+        return Stream.of(Style.values())
+                .flatMap(style -> Stream.of("", "PLAIN", "SCRAM-SHA-256", "OAUTHBEARER")
+                        .flatMap(mechanism -> Stream.of(0, 1, 2, 3)
+                                .map(flags -> new Setup(style, mechanism, flags % 2 == 1, flags >= 2))));
     }
 
     @Tag("long")

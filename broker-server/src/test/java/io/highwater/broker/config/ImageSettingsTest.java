@@ -120,7 +120,9 @@ class ImageSettingsTest {
 
     @Test
     void theNameOfAListenerKeepsItsUnderscore() {
-        assertThat(run(PROTOCOL + "PLAINTEXT,SASL_SSL:SASL_SSL", "KAFKA_CFG_LISTENER_NAME_SASL_SSL_SSL_CLIENT_AUTH=none"))
+        assertThat(run(
+                        PROTOCOL + "PLAINTEXT,SASL_SSL:SASL_SSL",
+                        "KAFKA_CFG_LISTENER_NAME_SASL_SSL_SSL_CLIENT_AUTH=none"))
                 .contains("listener.name.sasl_ssl.ssl.client.auth=none");
     }
 

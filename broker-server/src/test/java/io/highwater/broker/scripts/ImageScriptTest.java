@@ -27,7 +27,8 @@ class ImageScriptTest {
 
     @Test
     void noOptionOfTheUserCanWriteBetweenTheSettings() throws Exception {
-        assertThat(run("settings", "JAVA_OPTS=-Xlog:gc", "KAFKA_OPTS=-verbose:class").lines())
+        assertThat(run("settings", "JAVA_OPTS=-Xlog:gc", "KAFKA_OPTS=-verbose:class")
+                        .lines())
                 .doesNotContain("-Xlog:gc", "-verbose:class")
                 .endsWith("image", "settings");
     }

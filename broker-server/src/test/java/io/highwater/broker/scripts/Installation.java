@@ -15,8 +15,7 @@ record Installation(Path home) {
         for (String script : List.of("bin/highwater", "packaging/image/run")) {
             Script.executable(
                     home.resolve(script),
-                    Files.readString(Script.ROOT.resolve(script))
-                            .replace("/opt/highwater", home.toString()));
+                    Files.readString(Script.ROOT.resolve(script)).replace("/opt/highwater", home.toString()));
         }
         Files.writeString(home.resolve("built"), "1\n");
         Script.executable(home.resolve("echo/bin/java"), "#!/bin/sh\nprintf '%s\\n' \"$@\"; cat");

@@ -26,7 +26,8 @@ public final class Kafka3Topics {
     private Kafka3Topics() {}
 
     /** Changes the request before its handler gets it, and the response afterwards. */
-    public static Future<@Nullable ApiMessage> answer(ApiMessage request, Supplier<Future<@Nullable ApiMessage>> handler) {
+    public static Future<@Nullable ApiMessage> answer(
+            ApiMessage request, Supplier<Future<@Nullable ApiMessage>> handler) {
         if (request instanceof CreateTopicsRequestData create) {
             create.topics()
                     .forEach(topic -> rename(

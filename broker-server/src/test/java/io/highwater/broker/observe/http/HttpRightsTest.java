@@ -215,7 +215,8 @@ class HttpRightsTest {
         try (SmallEndpoint node = new SmallEndpoint()) {
             node.start(
                     () -> List.of(Route.get("/", request -> HttpEndpoint.answerReadiness(request, null))),
-                    new HttpRights(node.vertx, logins, new ByName(), () -> arrived.incrementAndGet() > 0, 1, true, false));
+                    new HttpRights(
+                            node.vertx, logins, new ByName(), () -> arrived.incrementAndGet() > 0, 1, true, false));
             List<Socket> fleet = new ArrayList<>();
             for (int i = 0; i < 100; i++) {
                 String login = "Authorization: " + basic(SlowPasswords.USER + ":" + i) + "\r\nHost:";
