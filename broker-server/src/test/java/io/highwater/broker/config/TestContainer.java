@@ -16,7 +16,7 @@ public record TestContainer(Path root, List<String> notes) {
         this(root, new ArrayList<>());
     }
 
-    /** @param variables as {@code NAME=VALUE}; later ones win */
+    /** Variables have the form {@code NAME=VALUE}; later ones win. */
     public ImageSettings read(Purpose purpose, @Nullable String loginFile, List<String> variables) {
         Map<String, String> environment = new HashMap<>();
         variables.forEach(each -> environment.put(each.split("=", 2)[0], each.split("=", 2)[1]));
