@@ -32,6 +32,8 @@ final class TrainCommand implements Command {
                     new ImageSettings(variables(directory), directory, ImageSettings.Purpose.START, null, note -> {}));
             Broker broker = node.start(new StopRequest());
             try {
+                node.warnings(broker).forEach(Container::note);
+                var unused = ImageNode.of(node.settings()).arguments(CommandTable.START); // as a restart does
                 boolean read = writeAndRead("127.0.0.1:" + broker.ports().get("PLAINTEXT"));
                 return read ? 0 : 1;
             } finally {
