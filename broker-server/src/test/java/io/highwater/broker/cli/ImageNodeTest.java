@@ -132,18 +132,21 @@ class ImageNodeTest {
                         .as("%s at %s", visitor, listener)
                         .isFalse();
             }
-            assertThat(visitor.mayGet("/metrics", http, isHttps))
+            assertThat(visitor.mayGet("/api/why", http, isHttps))
                     .as("%s over HTTP", visitor)
                     .isFalse();
         }
         assertThat(container.notes()).noneMatch(note -> note.contains("default password"));
         assertThat(visitors.get(0).mayGet("/healthz", http, isHttps)).isTrue();
+        assertThat(visitors.get(0).mayGet("/metrics", http, isHttps))
+                .as("a scrape without a user")
+                .isEqualTo(node.config().http().isLoginRequired());
         if (setup.isBitnami() || !setup.mechanism().startsWith("SCRAM")) { // the others cannot name SCRAM users
             boolean hasToken = setup.mechanism().equals("OAUTHBEARER");
             PortVisitor owner = new PortVisitor(
                     tls(certificate.pemSettings()), setup.mechanism(), "shop", hasToken ? unsignedToken() : "own");
             assertThat(owner.mayCreateTopic(port, setup.mechanism().isEmpty())).isTrue();
-            assertThat(hasToken || owner.mayGet("/metrics", http, isHttps)).isTrue();
+            assertThat(hasToken || owner.mayGet("/api/why", http, isHttps)).isTrue();
         }
     }
 

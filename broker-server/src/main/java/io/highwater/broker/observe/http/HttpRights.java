@@ -80,7 +80,7 @@ public final class HttpRights {
      * @param isLoaded whether the node knows its users and ACLs
      * @param failureDelayMs {@code connection.failed.authentication.delay.ms}
      * @param clientsLogIn whether a listener asks who its clients are. Then nobody reads records without a name
-     * @param isLoginRequired whether nobody gets anything without a name
+     * @param isLoginRequired whether a request needs a user with a name. Not a scrape, so that monitoring goes on
      */
     public HttpRights(
             Vertx vertx,
@@ -108,6 +108,7 @@ public final class HttpRights {
         SocketAddress client = request.remoteAddress();
         Access needed = neededFor(request);
         Access forNotes = neededForNotes(request);
+        boolean isScrape = request.path().equals(MetricsRoute.PATH);
         Callable<@Nullable Refusal> check = () -> {
             Caller caller = new Caller(
                     logins.principal(session, authorization, from),
@@ -116,7 +117,7 @@ public final class HttpRights {
                     session == null ? SecurityProtocol.PLAINTEXT : SecurityProtocol.SSL);
             account.setMayReadNotes(forNotes == null
                     || (!mustLogIn(caller, forNotes) && new Question(caller, authorizer).wouldAllow(forNotes)));
-            return mayDo(caller, needed);
+            return mayDo(caller, needed, !isScrape && mustLogIn(caller, needed));
         };
         Refusal ifUnknown = isLoaded.getAsBoolean() ? WRONG_PASSWORD : NOT_LOADED;
         CompletableFuture<@Nullable Refusal> result = new CompletableFuture<>();
@@ -200,10 +201,10 @@ public final class HttpRights {
                 && caller.principal().equals(KafkaPrincipal.ANONYMOUS);
     }
 
-    private @Nullable Refusal mayDo(Caller caller, Access access) {
+    private @Nullable Refusal mayDo(Caller caller, Access access, boolean mustLogIn) {
         boolean isAnonymous = caller.principal().equals(KafkaPrincipal.ANONYMOUS);
         boolean isOfTopic = access.type() == ResourceType.TOPIC;
-        if (!mustLogIn(caller, access) && new Question(caller, authorizer).allows(access)) {
+        if (!mustLogIn && new Question(caller, authorizer).allows(access)) {
             return null;
         }
         return isAnonymous
