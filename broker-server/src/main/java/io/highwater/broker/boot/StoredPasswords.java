@@ -16,7 +16,7 @@ public final class StoredPasswords {
     private StoredPasswords() {}
 
     /**
-     * A warning for each difference. Takes some milliseconds for each user.
+     * A warning for each difference; deletions come last, because a user may be the only one. Takes some milliseconds for each user.
      *
      * @param wanted the users of the variables. Those with the public password have had their warning
      * @param suspects the names that may have the public password from an earlier start
@@ -24,6 +24,7 @@ public final class StoredPasswords {
     public static List<String> warnings(Broker started, List<FirstUser> wanted, List<String> suspects) {
         CredentialCache stored = started.inside().scramUsers();
         List<String> warnings = new ArrayList<>();
+        List<String> deletions = new ArrayList<>();
         for (String mechanism : ScramMechanism.mechanismNames()) {
             for (String name : suspects) {
                 FirstUser open = new FirstUser(mechanism, name, FirstUser.PUBLIC_PASSWORD);
@@ -35,17 +36,20 @@ public final class StoredPasswords {
                 if (own.isPresent() && (own.get().equals(open) || isStored(stored, own.get()))) {
                     continue;
                 }
-                if (isStored(stored, open)) {
-                    warnings.add("the " + open + " has the default password, which is public, from an earlier start."
-                            + " Delete it with " + change + " --delete-config " + mechanism);
-                }
+                String user = "the " + mechanism + " user '" + name + "'";
+                String isPublic = " has the default password, which is public, from an earlier start.";
+                boolean isOpen = isStored(stored, open);
                 if (own.isPresent()) {
-                    warnings.add("the " + open + " does not have the password of the variables, which count only when a"
-                            + " cluster is formatted. Set it with " + change + " --add-config '" + mechanism
-                            + "=[password=PASSWORD]'");
+                    warnings.add(user + (isOpen ? isPublic : " does not have the password of the variables.")
+                            + " The variables count only when a cluster is formatted. Set the password with " + change
+                            + " --add-config '" + mechanism + "=[password=PASSWORD]'");
+                } else if (isOpen) {
+                    deletions.add(user + isPublic + " When another user can log in, delete it with " + change
+                            + " --delete-config " + mechanism);
                 }
             }
         }
+        warnings.addAll(deletions);
         return warnings;
     }
 

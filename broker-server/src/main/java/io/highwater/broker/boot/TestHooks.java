@@ -1,5 +1,6 @@
 package io.highwater.broker.boot;
 
+import io.highwater.broker.api.configs.Kafka3Topics;
 import io.highwater.broker.api.RequestInterceptor;
 import io.highwater.broker.partition.PartitionEvents;
 import io.highwater.controlplane.PeerAddresses;
@@ -29,6 +30,14 @@ public record TestHooks(
     public static final TestHooks NONE =
             new TestHooks(null, PeerAddresses.NONE, Authorizer.ALLOWS_EVERYTHING, UnaryOperator.identity(), 0);
 
+    /** For a normal node that stands in for a broker of Kafka 3: only takes that version's settings of topics. */
+    public static final TestHooks KAFKA_3_TOPICS = new TestHooks(
+            (request, loop, onward) -> Kafka3Topics.answer(request.body(), onward),
+            NONE.peerAddresses,
+            NONE.authorizer,
+            NONE.events,
+            0);
+
     /** With the usual checks of reads. */
     public TestHooks(
             @Nullable RequestInterceptor requests,
@@ -37,5 +46,10 @@ public record TestHooks(
             UnaryOperator<PartitionEvents> events,
             long producerIdOffset) {
         this(requests, peerAddresses, authorizer, events, producerIdOffset, () -> false);
+    }
+
+    /** Whether the node shares its JVM with a test, and so does not own the heap and the MBean server. */
+    boolean areOfTest() {
+        return !equals(NONE) && !equals(KAFKA_3_TOPICS);
     }
 }

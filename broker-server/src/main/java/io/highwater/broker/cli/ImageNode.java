@@ -1,7 +1,5 @@
 package io.highwater.broker.cli;
 
-import io.highwater.broker.api.RequestInterceptor;
-import io.highwater.broker.api.configs.Kafka3Topics;
 import io.highwater.broker.boot.Broker;
 import io.highwater.broker.boot.Node;
 import io.highwater.broker.boot.Reason;
@@ -44,15 +42,8 @@ record ImageNode(ImageSettings settings, ImageFormat format, BrokerConfig config
 
     /** Starts the formatted node. A broker from ZooKeeper's time takes the settings of topics that Kafka 3 took. */
     Broker start(StopRequest stop) {
-        RequestInterceptor kafka3 = (request, loop, onward) -> Kafka3Topics.answer(request.body(), onward);
-        TestHooks none = TestHooks.NONE;
         return Broker.start(
-                config,
-                settings.origin(),
-                stop,
-                settings.isLoneBroker()
-                        ? new TestHooks(kafka3, none.peerAddresses(), none.authorizer(), none.events(), 0)
-                        : none);
+                config, settings.origin(), stop, settings.isLoneBroker() ? TestHooks.KAFKA_3_TOPICS : TestHooks.NONE);
     }
 
     /** What only the metadata of the running node show. */

@@ -86,7 +86,12 @@ final class BitnamiConventions {
         }
         // Older images also read these places.
         Path older = files.at(ImageFiles.HOME + "/conf");
-        if (loginFile == null && files.configFile(LOGIN_FILE).isEmpty() && Files.exists(older.resolve(LOGIN_FILE))) {
+        boolean needsLogins = settings.protocols().entrySet().stream()
+                .anyMatch(each -> DraftSettings.isSasl(each.getValue()) && !settings.hasLoginEntry(each.getKey()));
+        if (needsLogins
+                && loginFile == null
+                && files.configFile(LOGIN_FILE).isEmpty()
+                && Files.exists(older.resolve(LOGIN_FILE))) {
             throw misplaced(older.resolve(LOGIN_FILE));
         }
         for (Path folder : hasSettingsFile

@@ -26,7 +26,7 @@ final class BitnamiTls {
         this.settings = settings;
     }
 
-    /** @param hasDefaults whether Bitnami's defaults hold. Otherwise the variables can only admit fewer clients */
+    /** @param hasDefaults whether Bitnami's defaults hold. Otherwise only variables that make TLS stricter count */
     void apply(boolean hasDefaults) {
         List<String> listeners = settings.protocols().entrySet().stream()
                 .filter(each -> DraftSettings.isTls(each.getValue()))

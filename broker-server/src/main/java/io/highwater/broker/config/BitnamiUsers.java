@@ -157,11 +157,9 @@ final class BitnamiUsers {
             role = Role.INTER_BROKER;
         }
         settings.setDefault(MECHANISMS, DEFAULT_MECHANISMS);
-        // A listener for which the user has an entry gets no default client by another mechanism.
-        boolean hasOwnEntry = settings.all().keySet().stream()
-                .anyMatch(name -> name.startsWith(prefix) && name.endsWith(JAAS) && settings.has(name));
+        // A listener with an entry of its own adds no default client. Those of other listeners count there with SCRAM.
         boolean hasClients = role != Role.CONTROLLER
-                && (!hasOwnEntry || !variables.named(Role.CLIENT.variables).isEmpty());
+                && (!settings.hasLoginEntry(listener) || !variables.named(Role.CLIENT.variables).isEmpty());
         for (String mechanism : Listeners.entries(settings.get(prefix + MECHANISMS, MECHANISMS))) {
             String setting = prefix + mechanism.toLowerCase(Locale.ROOT) + "." + JAAS;
             if ((mechanism.equals("PLAIN") || isScram(mechanism)) && !hasLoginFile && !settings.has(setting)) {

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Settings that the image is still completing. Nothing has checked them, so no question about them fails on a wrong value. */
+/** Settings that the image is still completing. Nothing has checked them yet, so any value may be wrong. */
 final class DraftSettings {
     static final String AUTHORIZER = "authorizer.class.name";
     static final String ROLES = "process.roles";
@@ -82,6 +82,12 @@ final class DraftSettings {
         return isSasl(protocol)
                 || (isTls(protocol)
                         && get(prefixOf(listener) + CLIENT_AUTH, CLIENT_AUTH).equalsIgnoreCase("required"));
+    }
+
+    /** Whether the listener has a JAAS entry for any mechanism. */
+    boolean hasLoginEntry(String listener) {
+        return settings.keySet().stream()
+                .anyMatch(name -> name.startsWith(prefixOf(listener)) && name.endsWith(BitnamiUsers.JAAS) && has(name));
     }
 
     static boolean isSasl(String protocol) {

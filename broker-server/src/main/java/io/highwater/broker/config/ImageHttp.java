@@ -56,7 +56,8 @@ final class ImageHttp {
 
     private static boolean wouldBeMoreOpen(DraftSettings settings) {
         boolean hasAcls = settings.has(DraftSettings.AUTHORIZER)
-                && !settings.get("allow.everyone.if.no.acl.found").equalsIgnoreCase("true");
+                && !settings.get("allow.everyone.if.no.acl.found").equalsIgnoreCase("true")
+                && !settings.get("super.users").matches("(.*;)?\\s*User:ANONYMOUS\\s*(;.*)?");
         if (hasAcls
                 || settings.has("highwater.http.token")
                 || settings.get("highwater.http.port").equals("-1")) {

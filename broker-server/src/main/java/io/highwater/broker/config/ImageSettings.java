@@ -29,7 +29,7 @@ public final class ImageSettings {
     public enum Purpose {
         /** A node starts. */
         START,
-        /** A node starts, with the file to which {@link #SAVE} has led, if there is one. */
+        /** A node starts, with the settings that {@link #SAVE} has written, if there are any. */
         START_SAVED,
         /** A start is checked, so nothing that outlives the container is written. */
         CHECK,

@@ -132,7 +132,7 @@ class ImageNodeTest {
                         .as("%s at %s", visitor, listener)
                         .isFalse();
             }
-            assertThat(visitor.mayGet("/api/why", http, isHttps))
+            assertThat(visitor.mayGet("/api/local", http, isHttps))
                     .as("%s over HTTP", visitor)
                     .isFalse();
         }
@@ -146,7 +146,7 @@ class ImageNodeTest {
             PortVisitor owner = new PortVisitor(
                     tls(certificate.pemSettings()), setup.mechanism(), "shop", hasToken ? unsignedToken() : "own");
             assertThat(owner.mayCreateTopic(port, setup.mechanism().isEmpty())).isTrue();
-            assertThat(hasToken || owner.mayGet("/api/why", http, isHttps)).isTrue();
+            assertThat(hasToken || owner.mayGet("/api/local", http, isHttps)).isTrue();
         }
     }
 
@@ -163,9 +163,9 @@ class ImageNodeTest {
         ImageNode second = node();
 
         assertThat(second.warnings(start(second)))
-                .anyMatch(line -> line.startsWith("the SCRAM-SHA-256 user user has the default password"))
-                .anyMatch(line -> line.startsWith("the SCRAM-SHA-256 user shop does not have the password"))
-                .hasSize(2);
+                .satisfiesExactly(
+                        line -> assertThat(line).startsWith("the SCRAM-SHA-256 user 'shop' does not have the password"),
+                        line -> assertThat(line).startsWith("the SCRAM-SHA-256 user 'user' has the default password"));
     }
 
     @Test

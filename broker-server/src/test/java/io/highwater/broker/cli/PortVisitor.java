@@ -60,6 +60,7 @@ record PortVisitor(SSLContext tls, String mechanism, String user, String passwor
         }
     }
 
+    /** Whether the request reaches its route, which may want another method. */
     boolean mayGet(String path, int port, boolean isEncrypted) throws IOException {
         String login = Base64.getEncoder().encodeToString((user + ":" + password).getBytes(UTF_8));
         try (Socket socket = connect(port, isEncrypted)) {
@@ -67,7 +68,7 @@ record PortVisitor(SSLContext tls, String mechanism, String user, String passwor
                     .write(("GET " + path + " HTTP/1.0\r\nHost: localhost\r\n"
                                     + (mechanism.isEmpty() ? "" : "Authorization: Basic " + login + "\r\n") + "\r\n")
                             .getBytes(UTF_8));
-            return new String(socket.getInputStream().readNBytes("HTTP/1.0 200".length()), UTF_8).endsWith(" 200");
+            return new String(socket.getInputStream().readNBytes("HTTP/1.0 200".length()), UTF_8).matches(".* (200|405)");
         }
     }
 

@@ -273,7 +273,25 @@ class ImageSettingsTest {
     void securityInAPlaceOfOlderImagesEndsTheStart(String path) throws IOException {
         container.write(path, "listeners=SASL_SSL://:9092");
 
-        assertThatThrownBy(this::run).hasMessageContaining(path + " has settings for security");
+        assertThatThrownBy(() -> run(SASL)).hasMessageContaining(path + " has settings for security");
+    }
+
+    @Test
+    void aLoginFileInAPlaceOfOlderImagesMayStayIfNoListenerNeedsIt() throws IOException {
+        container.write("opt/highwater/conf/kafka_jaas.conf", "Client {};");
+
+        assertThat(run()).contains("node.id=0");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"User:shop, false", "User:ANONYMOUS, true", "User:shop; User:ANONYMOUS, true"})
+    void anAuthorizerThatAllowsTheAnonymousUserEverythingDoesNotCloseHttp(String superUsers, boolean needsLogin) {
+        List<String> lines = run(
+                SASL,
+                "KAFKA_CFG_AUTHORIZER_CLASS_NAME=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+                "KAFKA_CFG_SUPER_USERS=" + superUsers);
+
+        assertThat(lines.contains("highwater.http.login.required=true")).isEqualTo(needsLogin);
     }
 
     /** The settings, the options of the format, its users, and the notes. */
