@@ -123,8 +123,9 @@ public record OfflineDirectories(NodeSettings usable, Map<Path, String> causes) 
         Path existing = DirectoryRights.nearestExisting(directory);
         String now = KnownDirectories.mountPointOf(existing);
         if (!Path.of(now).startsWith(mountPoint)) {
-            return Optional.of("was on a disk at " + mountPoint + ", which is not mounted there (mount it; to use the disk at "
-                    + now + " instead, run highwater format -c FILE without other options)");
+            return Optional.of(
+                    "was on a disk at " + mountPoint + ", which is not mounted there (mount it; to use the disk at "
+                            + now + " instead, run highwater format -c FILE without other options)");
         }
         if (purpose == Purpose.FORMAT) {
             return Optional.empty();

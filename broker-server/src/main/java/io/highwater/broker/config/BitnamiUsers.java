@@ -159,7 +159,8 @@ final class BitnamiUsers {
         settings.setDefault(MECHANISMS, DEFAULT_MECHANISMS);
         // A listener with an entry of its own adds no default client. Those of other listeners count there with SCRAM.
         boolean hasClients = role != Role.CONTROLLER
-                && (!settings.hasLoginEntry(listener) || !variables.named(Role.CLIENT.variables).isEmpty());
+                && (!settings.hasLoginEntry(listener)
+                        || !variables.named(Role.CLIENT.variables).isEmpty());
         for (String mechanism : Listeners.entries(settings.get(prefix + MECHANISMS, MECHANISMS))) {
             String setting = prefix + mechanism.toLowerCase(Locale.ROOT) + "." + JAAS;
             if ((mechanism.equals("PLAIN") || isScram(mechanism)) && !hasLoginFile && !settings.has(setting)) {

@@ -32,10 +32,9 @@ final class ImageHttp {
         }
         if (wouldBeMoreOpen(settings) && !settings.all().containsKey(HttpConfig.LOGIN_REQUIRED)) {
             settings.set(HttpConfig.LOGIN_REQUIRED, "true");
-            variables.note(
-                    "HTTP needs a login, as all listeners for clients do; health checks and /metrics need none."
-                            + " highwater.http.token protects /metrics too, and " + HttpConfig.LOGIN_REQUIRED
-                            + "=false opens all");
+            variables.note("HTTP needs a login, as all listeners for clients do; health checks and /metrics need none."
+                    + " highwater.http.token protects /metrics too, and " + HttpConfig.LOGIN_REQUIRED
+                    + "=false opens all");
         }
     }
 

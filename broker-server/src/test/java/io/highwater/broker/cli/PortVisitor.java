@@ -68,7 +68,8 @@ record PortVisitor(SSLContext tls, String mechanism, String user, String passwor
                     .write(("GET " + path + " HTTP/1.0\r\nHost: localhost\r\n"
                                     + (mechanism.isEmpty() ? "" : "Authorization: Basic " + login + "\r\n") + "\r\n")
                             .getBytes(UTF_8));
-            return new String(socket.getInputStream().readNBytes("HTTP/1.0 200".length()), UTF_8).matches(".* (200|405)");
+            return new String(socket.getInputStream().readNBytes("HTTP/1.0 200".length()), UTF_8)
+                    .matches(".* (200|405)");
         }
     }
 
