@@ -159,8 +159,10 @@ class ManualNamesTest {
             }
         }
 
-        for (String page :
-                List.of("docs/concepts/trust.md", "docs/concepts/durability.md", "docs/internals/syncs.md")) {
+        for (String page : List.of(
+                "docs/concepts/trust.md",
+                "docs/concepts/durability.md",
+                "docs/adr/0002-append-by-write-read-by-mapping.md")) {
             assertThat(ManualPage.of(page).names("`(\\w+(?:Test|IT))`"))
                     .as(page)
                     .isNotEmpty()
