@@ -32,7 +32,8 @@ public final class StoredPasswords {
                         .filter(user -> user.mechanism().equals(mechanism)
                                 && user.name().equals(name))
                         .findAny();
-                String change = "kafka-configs.sh --alter --entity-type users --entity-name " + name;
+                String change = "kafka-configs.sh --bootstrap-server HOST:PORT --command-config FILE --alter"
+                        + " --entity-type users --entity-name " + name;
                 if (own.isPresent() && (own.get().equals(open) || isStored(stored, own.get()))) {
                     continue;
                 }

@@ -129,7 +129,7 @@ final class BitnamiUsers {
                             + (passwordVariables.isEmpty()
                                     ? Role.CLIENT.passwordVariable
                                     : String.join(" with ", passwordVariables))
-                            + " has " + passwords.size());
+                            + " has " + passwords.size() + "; commas, semicolons and spaces separate them");
         }
         List<User> clients = new ArrayList<>();
         for (int at = 0; at < names.size(); at++) {

@@ -94,7 +94,9 @@ final class ReplicaPlacement {
         if (missingDirectories.add(view.directoryOf(services.nodeId()))) {
             LOG.error(
                     "[{}] stays offline, as do others of its log directory {}: no directory in log.dirs has this id. Add the"
-                            + " directory and restart. If it is lost, each topic can go on without its records after"
+                            + " directory and restart. If it is lost, each topic can go on without its records, within"
+                            + " unclean.leader.election.interval.ms (5 min by default) after this command, to which"
+                            + " you add --bootstrap-server:"
                             + " kafka-configs.sh --alter --entity-type topics --entity-name {} --add-config"
                             + " unclean.leader.election.enable=true",
                     view.topicPartition(),
