@@ -5,6 +5,7 @@ import io.highwater.broker.boot.StartRefusedException;
 import io.highwater.broker.config.ImageSettings;
 import io.highwater.broker.config.ImageSettings.Purpose;
 import io.highwater.broker.config.InvalidSettingException;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.List;
@@ -15,16 +16,25 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * {@code highwater image ACTION}, which the start script of the container image runs: {@code start}, {@code start saved},
- * {@code doctor}, or {@code settings}, which prints them. The settings come from the container, not from options.
+ * {@code start saving}, which saves the settings first, {@code doctor}, or {@code settings}, which prints them. The settings
+ * come from the container, not from options.
  */
 record ImageCommand(PrintStream out, PrintStream err) implements Command {
     private static final String LOGIN_FILE = "java.security.auth.login.config";
 
+    private static final List<String> START_SAVING = List.of("start", "saving");
+
     private static final Map<List<String>, Purpose> ACTIONS = Map.of(
-            List.of("start"), Purpose.START,
-            List.of("start", "saved"), Purpose.START_SAVED,
-            List.of("doctor"), Purpose.CHECK,
-            List.of("settings"), Purpose.SAVE);
+            List.of("start"),
+            Purpose.START,
+            List.of("start", "saved"),
+            Purpose.START_SAVED,
+            START_SAVING,
+            Purpose.START_SAVED,
+            List.of("doctor"),
+            Purpose.CHECK,
+            List.of("settings"),
+            Purpose.SAVE);
 
     @Override
     public int run(Arguments arguments) throws InterruptedException, WrongUsageException {
@@ -35,15 +45,17 @@ record ImageCommand(PrintStream out, PrintStream err) implements Command {
         ImageNode node;
         try {
             String loginFile = purpose == Purpose.SAVE ? loginFileOfNode() : System.getProperty(LOGIN_FILE);
-            ImageSettings settings =
-                    new ImageSettings(System.getenv(), Path.of("/"), purpose, loginFile, Container::note);
+            if (arguments.operands().equals(START_SAVING)) {
+                read(Purpose.SAVE, loginFile).save();
+            }
+            ImageSettings settings = read(purpose, loginFile);
             if (purpose == Purpose.SAVE) {
                 out.print(settings.asFile());
                 return out.checkError() ? 1 : 0;
             }
             useLoginFile(settings.loginFile());
             node = ImageNode.of(settings);
-        } catch (InvalidSettingException e) {
+        } catch (InvalidSettingException | IOException e) {
             throw new StartRefusedException(Reason.of(e), e);
         }
         if (purpose == Purpose.CHECK) {
@@ -51,6 +63,10 @@ record ImageCommand(PrintStream out, PrintStream err) implements Command {
         }
         node.storeFirstUsers(out);
         return new StartCommand(err).run(node.arguments(CommandTable.START));
+    }
+
+    private static ImageSettings read(Purpose purpose, @Nullable String loginFile) {
+        return new ImageSettings(System.getenv(), Path.of("/"), purpose, loginFile, Container::note);
     }
 
     private static void useLoginFile(@Nullable String file) {

@@ -8,6 +8,7 @@ import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -21,6 +22,7 @@ import java.util.stream.Stream;
 record ImageFiles(Path root, Path mountedConfig) {
     static final String META_PROPERTIES = "meta.properties";
     static final String SERVER_PROPERTIES = "server.properties";
+    private static final String SAVED = "/etc/kafka/kafka.properties";
 
     /** Also {@code /opt/kafka} and {@code /opt/bitnami/kafka}, which are links. */
     static final String HOME = "/opt/highwater";
@@ -34,11 +36,20 @@ record ImageFiles(Path root, Path mountedConfig) {
     /** @param isSaved whether the file that Confluent's script {@code configure} writes comes first */
     Optional<Path> settingsFile(boolean isSaved) {
         return Stream.concat(
-                        isSaved ? Stream.of(at("/etc/kafka/kafka.properties")) : Stream.empty(),
+                        isSaved ? Stream.of(at(SAVED)) : Stream.empty(),
                         Stream.of(at("/mnt/shared/config"), mountedConfig, ownConfig())
                                 .map(folder -> folder.resolve(SERVER_PROPERTIES)))
                 .filter(file -> file.toFile().length() > 0)
                 .findFirst();
+    }
+
+    /** A new file is only for its owner, because the settings may have passwords. */
+    void save(String settings) throws IOException {
+        Path file = at(SAVED);
+        if (Files.notExists(file)) {
+            Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        }
+        Files.writeString(file, settings);
     }
 
     /** A file in one of Bitnami's two folders for configuration. */

@@ -81,6 +81,11 @@ public final class ImageSettings {
         return isWhole ? SettingsFile.write(settings.all()) : "";
     }
 
+    /** Writes {@link #asFile} to the place where {@link Purpose#START_SAVED} reads it. */
+    public void save() throws IOException {
+        variables.files().save(asFile());
+    }
+
     /** Decides the cluster id, and how empty directories are formatted. Reads the log directories. */
     public ImageFormat format() {
         return ImageFormat.of(variables, settings, file, logDirectories(), bitnami.firstUsers());

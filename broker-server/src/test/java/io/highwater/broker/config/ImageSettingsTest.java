@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -235,6 +236,16 @@ class ImageSettingsTest {
     void httpNeedsALoginBesideClosedListenersUnlessTheUserDecides(String variable, boolean needsLogin) {
         assertThat(run(SASL, variable).contains("highwater.http.login.required=true"))
                 .isEqualTo(needsLogin);
+    }
+
+    @Test
+    void savedSettingsAreOnlyForTheirOwner() throws IOException {
+        Path file = Files.createDirectories(root.resolve("etc/kafka")).resolve("kafka.properties");
+
+        container.read(Purpose.SAVE, null, COMPOSE).save();
+
+        assertThat(SettingsFile.read(file, Map.of())).containsEntry("node.id", "0");
+        assertThat(Files.getPosixFilePermissions(file)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
     }
 
     @Test
