@@ -30,9 +30,9 @@ record ImageNode(ImageSettings settings, ImageFormat format, BrokerConfig config
         return parse(command, formats() ? List.of(Option.FORMAT.toString()) : List.of());
     }
 
-    /** Only a format can add users. */
+    /** Only the first format of the metadata log can add users. */
     void storeFirstUsers(PrintStream out) throws WrongUsageException {
-        if (format.users().isEmpty()) {
+        if (format.users().isEmpty() || hasMetadataLog()) {
             return;
         }
         List<String> options = new ArrayList<>(List.of(Option.IGNORE_FORMATTED.toString()));
@@ -60,11 +60,15 @@ record ImageNode(ImageSettings settings, ImageFormat format, BrokerConfig config
     private boolean formats() {
         try {
             return format.isNew()
-                    || Files.exists(config.metadataLogDir().resolve(DirectoryIdentity.FILE_NAME))
+                    || hasMetadataLog()
                     || !NodeFormat.formatsAtStart(Node.settings(config));
         } catch (ControlPlaneException e) {
             throw new StartRefusedException(Reason.of(e), e);
         }
+    }
+
+    private boolean hasMetadataLog() {
+        return Files.exists(config.metadataLogDir().resolve(DirectoryIdentity.FILE_NAME));
     }
 
     private Arguments parse(CommandTable command, List<String> formatOptions) throws WrongUsageException {

@@ -31,7 +31,7 @@ final class SeveralBrokers {
     /** Only the user has the passwords or certificates with which secured nodes can log in to their controllers. */
     private static String remedy(Map<String, String> given) {
         if (new DraftSettings(given).isSecured()) {
-            return "They need KRaft controllers, whose listener must be secured like the others, because whoever"
+            return "They need KRaft controllers, whose listener must be secured like the others, because anyone who"
                     + " reaches it can change the whole cluster: see docs/start/container.md and docs/operate/security.md";
         }
         return "In place of KAFKA_ZOOKEEPER_CONNECT, give each these variables, with every broker among the voters"

@@ -209,6 +209,21 @@ class ImageNodeTest {
         assertThat(metadata.resolve("meta.properties")).doesNotExist();
     }
 
+    @Test
+    void firstUsersDoNotFormatALogVolumeThatWasLeftOut() throws Exception {
+        Path first = root.resolve("first");
+        describe(new Setup(Style.OLD_BITNAMI, "SCRAM-SHA-256", false, false), new TestCertificates(root).issue("shop"));
+        variables.add("KAFKA_CFG_METADATA_LOG_DIR=" + root.resolve("metadata"));
+        variables.add("KAFKA_CFG_LOG_DIRS=" + first + "," + root.resolve("second"));
+        start(node());
+        started.remove(0).stop();
+        FileTree.delete(first);
+
+        format(node());
+
+        assertThat(first).doesNotExist();
+    }
+
     private void describeController(String voters) {
         variables.addAll(List.of(
                 "KAFKA_NODE_ID=1",
