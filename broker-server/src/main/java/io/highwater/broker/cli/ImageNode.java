@@ -59,9 +59,7 @@ record ImageNode(ImageSettings settings, ImageFormat format, BrokerConfig config
      */
     private boolean formats() {
         try {
-            return format.isNew()
-                    || hasMetadataLog()
-                    || !NodeFormat.formatsAtStart(Node.settings(config));
+            return format.isNew() || hasMetadataLog() || !NodeFormat.formatsAtStart(Node.settings(config));
         } catch (ControlPlaneException e) {
             throw new StartRefusedException(Reason.of(e), e);
         }
