@@ -2,7 +2,6 @@ package io.highwater.broker.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.highwater.broker.boot.Broker;
 import io.highwater.broker.boot.Node;
@@ -27,12 +26,12 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each kind of node gets a new disk in each way, while the disk of another log directory is not mounted. */
 class NewDiskTest {
@@ -149,23 +148,16 @@ class NewDiskTest {
         assertThat(look().usable().logDirectories()).isEqualTo(lost);
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aStartWithFormatDoesNotReplaceTheSeparateMetadataOfTheOnlyController(boolean lacksAnother) throws IOException {
+    @Test
+    void theAdviceWorksIfTheOnlyControllerHasLostItsSeparateMetadata() throws IOException {
         Path metadata = root.resolve("first");
         Path data = root.resolve("data");
-        Path other = root.resolve("other");
-        runOnce(Kind.ALONE, List.of(other, data), "metadata.log.dir=" + text(metadata));
-        if (lacksAnother) {
-            FileTree.delete(other);
-        }
+        runOnce(Kind.ALONE, List.of(data), "metadata.log.dir=" + text(metadata));
         Files.createDirectory(data.resolve("orders-0"));
         FileTree.delete(metadata);
 
-        assertThatThrownBy(() -> Broker.format(config(), null)).hasMessageContaining("not mounted");
-        assertThat(metadata).doesNotExist();
-
         followAdviceAbout(metadata);
+
         assertThat(metadata.resolve("meta.properties")).exists();
     }
 

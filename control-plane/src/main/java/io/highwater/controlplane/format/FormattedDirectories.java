@@ -126,14 +126,8 @@ final class FormattedDirectories {
         return found.emptyLogDirs().isEmpty();
     }
 
-    /** Checks what only a start must not format. */
-    void requireFormattableAtStart(@Nullable String wished, @Nullable InitialVoters named) {
-        rules.checkSeparateMetadataLog(paths(found.logDirProps().keySet()), paths(found.emptyLogDirs()), named);
-        requireClusterIdUnlessAlone(wished, named);
-    }
-
     /** Nodes that format themselves would each invent another cluster id. */
-    private void requireClusterIdUnlessAlone(@Nullable String wished, @Nullable InitialVoters named) {
+    void requireClusterIdUnlessAlone(@Nullable String wished, @Nullable InitialVoters named) {
         boolean isAlone = (named == null || !config.staticVoters().isEmpty())
                 ? rules.isOnlyVoter()
                 : named.kind() == InitialVoters.Kind.STANDALONE;
@@ -146,7 +140,7 @@ final class FormattedDirectories {
     void requireFormattable(@Nullable String wished, @Nullable InitialVoters named) {
         rules.checkPlaceOfMetadataLog();
         requireCluster(wished);
-        requireFormattableAtStart(wished, named);
+        requireClusterIdUnlessAlone(wished, named);
         var unused = voters(named, new AssumedLeader());
     }
 

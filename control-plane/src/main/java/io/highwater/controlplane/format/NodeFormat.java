@@ -89,7 +89,7 @@ public final class NodeFormat {
             @Nullable InitialVoters voters,
             OtherControllers others) {
         FormattedDirectories directories = load(settings);
-        directories.requireFormattableAtStart(clusterId, voters);
+        directories.requireClusterIdUnlessAlone(clusterId, voters);
         return directories.format(clusterId, voters, FirstMetadata.DEFAULT, others);
     }
 

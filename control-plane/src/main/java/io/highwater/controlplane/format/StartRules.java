@@ -96,36 +96,12 @@ final class StartRules {
         }
     }
 
-    /**
-     * For a start that formats first, as a container does each time. A volume that has only the metadata log is easily
-     * left out, and the only voter has nowhere to copy that from.
-     */
-    void checkSeparateMetadataLog(Set<Path> formatted, Set<Path> unformatted, @Nullable InitialVoters named) {
-        List<Path> logDirectories = settings.logDirectories();
-        if (settings.isController()
-                && isOnlyVoter()
-                && (named == null || foundsCluster(named))
-                && unformatted.contains(metadataDirectory)
-                && !DirectoryContent.holdsData(metadataDirectory)
-                && logDirectories.indexOf(metadataDirectory) != 0
-                && logDirectories.stream().filter(formatted::contains).anyMatch(DirectoryContent::holdsData)) {
-            throw lostMetadataLog(formatCommand(formatted, null));
-        }
-    }
-
     /** Without --ignore-formatted, it would also format another directory whose disk is not mounted. */
     private static String formatCommand(Set<Path> formatted, @Nullable String clusterId) {
         if (!formatted.isEmpty()) {
             return FORMAT + " --ignore-formatted";
         }
         return FORMAT + (clusterId == null ? " -t CLUSTER_ID (the same id for all nodes of a cluster)" : "");
-    }
-
-    private ControlPlaneException lostMetadataLog(String formatCommand) {
-        return refused("the metadata log's directory " + metadataDirectory
-                + " is empty although other directories of this node are formatted; if its disk is not mounted, mount"
-                + " it; if it is lost, " + formatCommand
-                + " begins an empty metadata log, without any topic");
     }
 
     private void checkEmpty(Set<Path> formatted, Set<Path> unformatted, String formatCommand) {
@@ -136,7 +112,9 @@ final class StartRules {
                     + formatCommand + (unformatted.contains(metadataDirectory) ? voterFlags() : ""));
         }
         if (!formatted.isEmpty() && unformatted.contains(metadataDirectory)) {
-            throw lostMetadataLog(formatCommand);
+            throw refused("the metadata log's directory " + metadataDirectory
+                    + " is empty although other directories of this node are formatted" + mend
+                    + "if it is lost, " + formatCommand + " begins an empty metadata log, without any topic");
         }
         if (unformatted.contains(metadataDirectory) && firstVoters.othersCanJoin()) {
             throw refused(
