@@ -26,7 +26,9 @@ refuses_what_it_overrides() {
         setting=$(tr A-Z_ a-z. <<< "${variable#KAFKA_}")
         fails_with "$setting" render "{$values, settings: {$setting: a}}" || return
         # The user's variables come after those of the pod, but before those of its start script.
-        [[ $variable == KAFKA_HIGHWATER_BACKUP_* ]] || fails_with "$setting" render "{$values, env: [{name: $variable, value: a}]}" || return
+        # That script keeps the user's address for HTTP, which has checks of its own.
+        [[ $variable == KAFKA_HIGHWATER_BACKUP_* || $variable == KAFKA_HIGHWATER_HTTP_HOST ]] ||
+            fails_with "$setting" render "{$values, env: [{name: $variable, value: a}]}" || return
     done < overriding
 }
 
