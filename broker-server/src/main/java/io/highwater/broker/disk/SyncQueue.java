@@ -13,11 +13,13 @@ import org.jspecify.annotations.Nullable;
  * the disk can commit them as one. A log has one sync that runs and one that waits, at most, and all writes since the
  * start of the first share the second. Any thread. Hot.
  *
+ * <p>The {@link WriteBack} has its syncs run here too. It leaves some threads free, and queues nothing for them.
+ *
  * <p>No timer collects writes: a slower disk gets larger groups by itself.
  */
 public final class SyncQueue {
     /** So many syncs run together. A disk that hangs occupies no more threads. */
-    static final int MAX_THREADS = 32;
+    static final int MAX_THREADS = 40;
 
     /** Each log is in it at most once, and not while its sync runs. Guards all fields, also those of the logs. */
     private final Queue<Log> due = new ArrayDeque<>();

@@ -5,7 +5,7 @@
  * <p>Has its own threads, {@code highwater-disk-N}. Used by {@code broker.partition} and {@code broker.replicas}.
  *
  * <p>{@code SyncQueue} has the syncs that writes wait for. {@code WritePace} decides how long writers wait for a slow
- * disk.
+ * disk, and {@code ParallelSyncs} how many logs are written back at once.
  */
 @NullMarked
 package io.highwater.broker.disk;

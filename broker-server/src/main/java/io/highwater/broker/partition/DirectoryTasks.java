@@ -2,6 +2,7 @@ package io.highwater.broker.partition;
 
 import io.highwater.broker.disk.DiskWorkers;
 import io.highwater.broker.disk.SerialTasks;
+import io.highwater.broker.disk.SyncQueue;
 import io.highwater.broker.disk.WriteBack;
 import io.highwater.broker.time.Deadlines;
 import io.highwater.storage.log.BackgroundTasks;
@@ -42,7 +43,8 @@ public final class DirectoryTasks implements BackgroundTasks {
         this.disk = disk;
         this.queue = new SerialTasks(disk);
         this.directory = directory;
-        this.newBytes = directory.disk().writeBack().add(this::writeBack);
+        SyncQueue.Log writeBacks = directory.disk().syncs().add(disk, this::writeBack);
+        this.newBytes = directory.disk().writeBack().add(writeBacks::request);
     }
 
     void onOpened(SharedLog opened) {
@@ -78,17 +80,18 @@ public final class DirectoryTasks implements BackgroundTasks {
         return waited.future();
     }
 
-    /** Beside the other tasks, because it changes no file. */
-    private void writeBack() {
+    /** Beside the other tasks, because it changes no file. Returns whether the disk had anything to write. */
+    private boolean writeBack() {
         SharedLog open = log;
         if (open != null && !ended) {
             try {
                 directory.disk().faults().beforeSync();
-                open.writeBack();
+                return open.writeBack();
             } catch (IOException | RuntimeException e) {
                 directory.failed(open, e);
             }
         }
+        return false;
     }
 
     @Override

@@ -3,15 +3,13 @@ package io.highwater.broker.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.broker.time.ManualClock;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 class WriteBackTest {
     private static final int KIB = 1 << 10;
@@ -24,7 +22,7 @@ class WriteBackTest {
 
     @Test
     void manyLogsAtALowRateAreSyncedOnlyWhenOneHasEnough() {
-        IntStream.range(0, 10_000).forEach(i -> logs.add(writeBack.add(() -> syncs++)));
+        IntStream.range(0, 10_000).forEach(i -> logs.add(writeBack.add(this::sync)));
         writeBack.turn(true);
         for (int round = 0; round < 127; round++) {
             logs.forEach(log -> log.onAppend(KIB));
@@ -40,10 +38,10 @@ class WriteBackTest {
 
     @Test
     void aRoundIsAskedForOnlyWhenALogIsDue() {
-        WriteBack.Log log = writeBack.add(() -> syncs++);
+        WriteBack.Log log = writeBack.add(this::sync);
         AtomicInteger calls = new AtomicInteger();
         writeBack.turn(true);
-        writeBack.whenDue(calls::incrementAndGet);
+        writeBack.whenDue(withinMs -> calls.incrementAndGet());
 
         log.onAppend(KIB);
         assertThat(calls).hasValue(0);
@@ -56,7 +54,7 @@ class WriteBackTest {
 
     @Test
     void whileItIsOffNothingIsSyncedAndNobodyWaits() {
-        WriteBack.Log log = writeBack.add(() -> syncs++);
+        WriteBack.Log log = writeBack.add(this::sync);
         log.onAppend(1_000 * MIB);
         writeBack.round();
 
@@ -64,41 +62,38 @@ class WriteBackTest {
         assertThat(writeBack.waitMs(MIB)).isZero();
     }
 
-    /** A writer that can do 1,000 MiB/s, on a disk of this speed. With many logs, the free first MiB of each makes waves. */
-    @ParameterizedTest
-    @CsvSource({"1, 10, 1.3", "1, 100, 1.3", "12, 10, 2", "12, 100, 2", "200, 100, 2.1"})
-    void aFastWriterIsHeldEvenlyToTheSpeedOfTheDisk(int logCount, int diskMibPerSecond, double spread) {
-        long[] unwritten = new long[logCount];
-        long[] mibBySecond = new long[200];
-        long startMs = clock.monotonicMs();
-        long[] nextWriteMs = {0};
-        int[] writes = {0};
-        Runnable millisecond = () -> {
-            long nowMs = clock.monotonicMs() - startMs;
-            if (nowMs >= nextWriteMs[0] && nowMs / 1_000 < mibBySecond.length) {
-                int log = writes[0]++ % logCount;
-                logs.get(log).onAppend(MIB);
-                unwritten[log]++;
-                mibBySecond[(int) (nowMs / 1_000)]++;
-                nextWriteMs[0] = nowMs + writeBack.waitMs(MIB);
-            }
-            assertThat(writeBack.backlogBytes()).isLessThan(320L * MIB);
-            clock.advance(1);
-        };
-        IntStream.range(0, logCount)
-                .forEach(log -> logs.add(writeBack.add(() -> {
-                    long ms = unwritten[log] * 1_000 / diskMibPerSecond;
-                    unwritten[log] = 0;
-                    LongStream.range(0, ms).forEach(i -> millisecond.run());
-                })));
+    @Test
+    void aLogIsNotSyncedAgainBeforeItsSyncHasEndedAndAFailureFreesItsBacklog() {
+        Promise<Boolean> running = Promise.promise();
+        WriteBack.Log log = writeBack.add(() -> syncs++ == 0 ? running.future() : Future.succeededFuture(true));
         writeBack.turn(true);
-        while (clock.monotonicMs() - startMs < 1_000L * mibBySecond.length) {
-            writeBack.round();
-            millisecond.run();
-        }
+        log.onAppend(10 * MIB);
+        writeBack.round();
+        log.onAppend(3 * MIB);
+        writeBack.round();
+        assertThat(syncs).isOne();
 
-        assertThat(Arrays.stream(mibBySecond).skip(100).boxed())
-                .allMatch(mib -> mib >= diskMibPerSecond / spread && mib <= diskMibPerSecond * spread);
-        assertThat(writeBack.waitMs(KIB)).isZero();
+        running.fail("the workers are closed");
+        assertThat(writeBack.backlogBytes()).isEqualTo(2 * MIB);
+        writeBack.round();
+
+        assertThat(syncs).isEqualTo(2);
+        assertThat(writeBack.backlogBytes()).isZero();
+    }
+
+    @Test
+    void aRoundOfManyLogsWhoseSyncsEndAtOnceSyncsThemAll() {
+        IntStream.range(0, 50_000).forEach(i -> logs.add(writeBack.add(this::sync)));
+        writeBack.turn(true);
+        logs.forEach(log -> log.onAppend(MIB));
+
+        writeBack.round();
+
+        assertThat(syncs).isEqualTo(50_000);
+    }
+
+    private Future<Boolean> sync() {
+        syncs++;
+        return Future.succeededFuture(true);
     }
 }

@@ -136,8 +136,11 @@ final class LogFlush {
     }
 
     /** See {@link SharedLog#writeBack}. One thread at a time. */
-    void writeBack() throws IOException {
+    boolean writeBack() throws IOException {
         long endOffset = state.logEndOffset;
+        if (endOffset <= state.syncedOffset()) {
+            return false;
+        }
         long from = Math.max(state.syncedOffset(), Math.min(writtenBackOffset, endOffset));
         try (LeasedSegments segments = LeasedSegments.between(state, from, Long.MAX_VALUE)) {
             for (SegmentLease segment : segments.all()) {
@@ -147,6 +150,7 @@ final class LogFlush {
             }
         }
         writtenBackOffset = endOffset;
+        return true;
     }
 
     /**

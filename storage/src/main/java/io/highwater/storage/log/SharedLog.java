@@ -383,9 +383,13 @@ public abstract sealed class SharedLog implements LogOffsets permits PartitionLo
         flush.all();
     }
 
-    /** Waits until the system has written the newest batches. Unlike a {@link #sync}, it promises nothing. */
-    public void writeBack() throws IOException {
-        flush.writeBack();
+    /**
+     * Waits until the system has written the newest batches. Unlike a {@link #sync}, it promises nothing.
+     *
+     * @return false if they had been synced already
+     */
+    public boolean writeBack() throws IOException {
+        return flush.writeBack();
     }
 
     /** Whether records have been unflushed for {@code flush.ms}. */

@@ -2,19 +2,19 @@ package io.highwater.broker.replicas.diskwatch;
 
 import io.highwater.broker.disk.DirectoryDisk;
 import io.highwater.broker.disk.DiskFaults;
+import io.highwater.broker.disk.WriteBack;
 import io.highwater.broker.time.Clock;
 import io.highwater.broker.time.Repeater;
 import io.highwater.replication.DiskHealth;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The two threads that wait for one disk, and the judgement of their progress. */
+/** The threads that probe one disk and begin its write-back, and the judgement of their progress. */
 final class WatchedDisk {
     private static final long PROBE_EVERY_MS = 500;
 
     /** No other broker could take over, so the probes only serve reports. */
     private static final long PROBE_ALONE_EVERY_MS = 2_000;
 
-    private static final long WRITE_BACK_EVERY_MS = 100;
     private static final long NONE = -1;
 
     private final DirectoryDisk disk;
@@ -35,9 +35,9 @@ final class WatchedDisk {
         probes = new Repeater("highwater-disk-probe-" + number, () -> run(probe), probe::close);
         writeBacks = new Repeater(
                 "highwater-write-back-" + number,
-                () -> disk.writeBack().round() ? WRITE_BACK_EVERY_MS : Repeater.NEVER,
+                () -> disk.writeBack().round() ? WriteBack.ROUND_MS : Repeater.NEVER,
                 () -> {});
-        disk.writeBack().whenDue(() -> writeBacks.runWithin(WRITE_BACK_EVERY_MS));
+        disk.writeBack().whenDue(writeBacks::runWithin);
         probes.start();
         writeBacks.start();
     }
