@@ -24,22 +24,17 @@ final class MBeanView {
     private final KafkaRegistries registries;
     private final MBeanNames names;
     private final long maxBeans;
-    private final Map<BeanKey, Bean> beans = new HashMap<>();
-    private boolean warnedOfLimit;
 
-    private record BeanKey(BeanSpec spec, List<String> tags) {
-        Map<String, String> tagsByName() {
-            Map<String, String> byName = new LinkedHashMap<>();
-            for (int i = 0; i < tags.size(); i += 2) {
-                byName.put(tags.get(i), tags.get(i + 1));
-            }
-            return byName;
-        }
-    }
+    /** By their tags: name, value, name, value and so on. */
+    private final Map<BeanSpec, Map<List<String>, Bean>> families = new HashMap<>();
+
+    private int size;
+    private long passes;
+    private boolean warnedOfLimit;
 
     private static final class Bean {
         final BeanValues values;
-        boolean sampled;
+        long lastPass;
 
         /** Null until it is shown. */
         @Nullable
@@ -60,41 +55,57 @@ final class MBeanView {
 
     /** Reads all series once. */
     void refresh(long nowNanos) {
-        metrics.writeTo(new Pass(nowNanos));
-        removeUnsampled();
-        beans.forEach((key, bean) -> {
-            bean.sampled = false;
-            if (bean.hide == null) {
-                bean.hide = registries.show(key.spec(), key.tagsByName(), bean.values);
-            }
-        });
+        Pass pass = new Pass(nowNanos);
+        metrics.writeTo(pass);
+        if (pass.hasNew || pass.sampled < size) {
+            removeUnsampled(pass);
+            families.forEach((spec, beans) -> beans.forEach((tags, bean) -> {
+                if (bean.hide == null) {
+                    bean.hide = registries.show(spec, byName(tags), bean.values);
+                }
+            }));
+        }
     }
 
     int size() {
-        return beans.size();
+        return size;
     }
 
     /** Removes all MBeans. */
     void clear() {
-        beans.values().forEach(bean -> bean.sampled = false);
-        removeUnsampled();
+        families.values().forEach(beans -> beans.values().forEach(this::remove));
+        families.clear();
     }
 
-    private void removeUnsampled() {
-        for (Bean bean : beans.values()) {
-            if (!bean.sampled && bean.hide != null) {
-                bean.hide.run();
-            }
+    private void removeUnsampled(Pass pass) {
+        for (Map<List<String>, Bean> beans : families.values()) {
+            beans.values().stream().filter(bean -> bean.lastPass != pass.number).forEach(this::remove);
+            beans.values().removeIf(bean -> bean.lastPass != pass.number);
         }
-        beans.values().removeIf(bean -> !bean.sampled);
+    }
+
+    private void remove(Bean bean) {
+        size--;
+        if (bean.hide != null) {
+            bean.hide.run();
+        }
+    }
+
+    private static Map<String, String> byName(List<String> tags) {
+        Map<String, String> byName = new LinkedHashMap<>();
+        for (int i = 0; i < tags.size(); i += 2) {
+            byName.put(tags.get(i), tags.get(i + 1));
+        }
+        return byName;
     }
 
     /** Null at the limit. Partitions, which are written first, leave a quarter of the room to topics and clients. */
-    private @Nullable Bean create(BeanKey key) {
-        boolean limited = key.tags().contains("topic") || key.tags().contains("client-id");
-        long limit = key.tags().contains("partition") ? maxBeans * 3 / 4 : maxBeans;
-        if (!limited || beans.size() < limit) {
-            return new Bean(KafkaRegistries.valuesFor(key.spec()));
+    private @Nullable Bean create(BeanSpec spec, List<String> tags) {
+        boolean limited = tags.contains("topic") || tags.contains("client-id");
+        long limit = tags.contains("partition") ? maxBeans * 3 / 4 : maxBeans;
+        if (!limited || size < limit) {
+            size++;
+            return new Bean(KafkaRegistries.valuesFor(spec));
         }
         if (!warnedOfLimit) {
             warnedOfLimit = true;
@@ -107,7 +118,11 @@ final class MBeanView {
 
     private final class Pass extends SeriesWriter {
         private final long nowNanos;
+        private final long number = ++passes;
         private @Nullable BeanSpec spec;
+        private Map<List<String>, Bean> beans = Map.of();
+        private int sampled;
+        private boolean hasNew;
 
         Pass(long nowNanos) {
             super(DIALECT, metrics.replicas().states());
@@ -122,6 +137,9 @@ final class MBeanView {
         @Override
         public SeriesWriter family(String name, String type, String help) {
             spec = names.of(name);
+            if (spec != null) {
+                beans = families.computeIfAbsent(spec, unused -> new HashMap<>());
+            }
             return this;
         }
 
@@ -133,11 +151,18 @@ final class MBeanView {
             int last = labels.length - 2;
             boolean isQuantile = last >= 0 && labels[last].equals("quantile");
             List<String> tags = names.tags(spec, Arrays.asList(labels).subList(0, isQuantile ? last : labels.length));
-            Bean bean = beans.computeIfAbsent(new BeanKey(spec, tags), MBeanView.this::create);
-            if (bean != null) {
-                bean.values.set(isQuantile ? labels[last + 1] : suffix, value, nowNanos);
-                bean.sampled = true;
+            Bean bean = beans.get(tags);
+            if (bean == null) {
+                bean = create(spec, tags);
+                if (bean == null) {
+                    return this;
+                }
+                beans.put(tags, bean);
             }
+            bean.values.set(isQuantile ? labels[last + 1] : suffix, value, nowNanos);
+            hasNew |= bean.hide == null;
+            sampled += bean.lastPass == number ? 0 : 1;
+            bean.lastPass = number;
             return this;
         }
     }
