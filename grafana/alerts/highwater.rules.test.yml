@@ -513,6 +513,66 @@ tests:
         exp_samples:
           - {labels: 'ALERTS{alertname="ConsumerLagGrowing",alertstate="firing",job="hw",consumergroup="readers",topic="orders",severity="warning"}', value: 1}
 
+  - name: retention has overtaken groups, so that their lag stays the same; a topic without writes raises nothing
+    interval: 1m
+    input_series:
+      - {series: 'highwater_consumergroup_lag_seconds{job="hw",instance="b1",consumergroup="stuck",topic="orders",partition="0"}', values: '3600x30'}
+      - {series: 'kafka_consumergroup_lag{job="hw",instance="b1",consumergroup="stuck",topic="orders",partition="0"}', values: '600x30'}
+      - {series: 'kafka_consumergroup_current_offset{job="hw",instance="b1",consumergroup="stuck",topic="orders",partition="0"}', values: '10x30'}
+      - {series: 'kafka_consumergroup_members{job="hw",instance="b1",consumergroup="stuck"}', values: '1x30'}
+      - {series: 'highwater_consumergroup_lag_seconds{job="hw",instance="b1",consumergroup="stopped",topic="orders",partition="0"}', values: '3600x30'}
+      - {series: 'kafka_consumergroup_lag{job="hw",instance="b1",consumergroup="stopped",topic="orders",partition="0"}', values: '600x30'}
+      - {series: 'kafka_consumergroup_current_offset{job="hw",instance="b1",consumergroup="stopped",topic="orders",partition="0"}', values: '10x30'}
+      - {series: 'kafka_consumergroup_members{job="hw",instance="b1",consumergroup="stopped"}', values: '0x30'}
+      - {series: 'highwater_consumergroup_lag_seconds{job="hw",instance="b1",consumergroup="idle",topic="quiet",partition="0"}', values: '3600x30'}
+      - {series: 'kafka_consumergroup_lag{job="hw",instance="b1",consumergroup="idle",topic="quiet",partition="0"}', values: '600x30'}
+      - {series: 'kafka_consumergroup_current_offset{job="hw",instance="b1",consumergroup="idle",topic="quiet",partition="0"}', values: '10x30'}
+      - {series: 'kafka_consumergroup_members{job="hw",instance="b1",consumergroup="idle"}', values: '1x30'}
+      - {series: 'kafka_topic_partition_oldest_offset{job="hw",instance="b2",topic="orders",partition="0"}', values: '100+10x30'}
+      - {series: 'kafka_topic_partition_current_offset{job="hw",instance="b2",topic="orders",partition="0"}', values: '700+10x30'}
+      - {series: 'kafka_topic_partition_oldest_offset{job="hw",instance="b2",topic="quiet",partition="0"}', values: '100x30'}
+      - {series: 'kafka_topic_partition_current_offset{job="hw",instance="b2",topic="quiet",partition="0"}', values: '700x30'}
+    promql_expr_test:
+      - expr: ALERTS{alertname="ConsumerLagGrowing",alertstate="firing"}
+        eval_time: 20m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="ConsumerLagGrowing",alertstate="firing",job="hw",consumergroup="stuck",topic="orders",severity="warning"}', value: 1}
+      - expr: ALERTS{alertname="ConsumerGroupInactive",alertstate="firing"}
+        eval_time: 20m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="ConsumerGroupInactive",alertstate="firing",job="hw",consumergroup="stopped",topic="orders",severity="info"}', value: 1}
+
+  - name: dead letters are lost after a scrape, before the first one, before a restart, and while nothing is scraped
+    interval: 1m
+    input_series:
+      - {series: 'highwater_share_dead_letters_total{job="hw",instance="later",result="lost"}', values: '0x69 5x70'}
+      - {series: 'highwater_share_dead_letters_total{job="hw",instance="first",result="lost"}', values: '_x70 5x70'}
+      - {series: 'highwater_share_dead_letters_total{job="hw",instance="restarted",result="lost"}', values: '0x69 5 0x69'}
+      - {series: 'highwater_share_dead_letters_total{job="hw",instance="unseen",result="lost"}', values: '0 _x69 5x70'}
+      - {series: 'highwater_share_dead_letters_total{job="hw",instance="well",result="lost"}', values: '0x140'}
+      - {series: 'highwater_share_dead_letters_total{job="hw",instance="well",result="written"}', values: '0+5x140'}
+    promql_expr_test:
+      - expr: ALERTS{alertname="DeadLettersLost",alertstate="firing"}
+        eval_time: 69m
+        exp_samples: []
+      - expr: ALERTS{alertname="DeadLettersLost",alertstate="firing"}
+        eval_time: 70m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="DeadLettersLost",alertstate="firing",job="hw",instance="later",severity="warning"}', value: 1}
+          - {labels: 'ALERTS{alertname="DeadLettersLost",alertstate="firing",job="hw",instance="first",severity="warning"}', value: 1}
+          - {labels: 'ALERTS{alertname="DeadLettersLost",alertstate="firing",job="hw",instance="restarted",severity="warning"}', value: 1}
+          - {labels: 'ALERTS{alertname="DeadLettersLost",alertstate="firing",job="hw",instance="unseen",severity="warning"}', value: 1}
+      - expr: ALERTS{alertname="DeadLettersLost",alertstate="firing"}
+        eval_time: 125m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="DeadLettersLost",alertstate="firing",job="hw",instance="later",severity="warning"}', value: 1}
+          - {labels: 'ALERTS{alertname="DeadLettersLost",alertstate="firing",job="hw",instance="first",severity="warning"}', value: 1}
+          - {labels: 'ALERTS{alertname="DeadLettersLost",alertstate="firing",job="hw",instance="restarted",severity="warning"}', value: 1}
+          - {labels: 'ALERTS{alertname="DeadLettersLost",alertstate="firing",job="hw",instance="unseen",severity="warning"}', value: 1}
+      - expr: ALERTS{alertname="DeadLettersLost",alertstate="firing"}
+        eval_time: 132m
+        exp_samples: []
+
   - name: a group has much before it
     interval: 15s
     input_series:

@@ -243,7 +243,8 @@ groups:
       - alert: ConsumerLagGrowing
         # Only groups that have members or commit. A partition does not count if the group has read all that was stable five
         # minutes ago: then it waits for an open transaction, or the records have old timestamps. The + 1 is for a marker.
-        expr: max by (job, consumergroup, topic) (highwater_consumergroup_lag_seconds unless kafka_consumergroup_current_offset + 1 >= on (job, topic, partition) group_left () max by (job, topic, partition) (kafka_topic_partition_current_offset offset 5m - kafka_cluster_partition_laststableoffsetlag offset 5m)) > 300 and sum by (job, consumergroup, topic) (delta(kafka_consumergroup_lag[15m])) > 0 and on (job, consumergroup) (max_over_time(kafka_consumergroup_members[5m]) > 0 or changes(kafka_consumergroup_current_offset[5m]) > 0)
+        # Once retention has overtaken a commit, the lag stops growing. The group still falls behind while records are written.
+        expr: max by (job, consumergroup, topic) (highwater_consumergroup_lag_seconds unless kafka_consumergroup_current_offset + 1 >= on (job, topic, partition) group_left () max by (job, topic, partition) (kafka_topic_partition_current_offset offset 5m - kafka_cluster_partition_laststableoffsetlag offset 5m)) > 300 and (sum by (job, consumergroup, topic) (delta(kafka_consumergroup_lag[15m])) > 0 or count by (job, consumergroup, topic) (kafka_consumergroup_current_offset < on (job, topic, partition) group_left () max by (job, topic, partition) (kafka_topic_partition_oldest_offset and delta(kafka_topic_partition_current_offset[15m]) > 0))) and on (job, consumergroup) (max_over_time(kafka_consumergroup_members[5m]) > 0 or changes(kafka_consumergroup_current_offset[5m]) > 0)
         for: 15m
         labels: {severity: warning}
         annotations:
@@ -251,7 +252,7 @@ groups:
           description: "Its consumers run, but read less than is written, or nothing."
           runbook: "kafka-consumer-groups --describe: is each partition assigned? If the group no longer needs the topic, use --delete-offsets. Is one partition behind (a frequent key, a record that always fails) or all (too few members, slow processing)? Compare the lag with the topic's retention: deleted records can no longer be read."
       - alert: ConsumerGroupInactive
-        expr: max by (job, consumergroup, topic) (highwater_consumergroup_lag_seconds) > 300 and sum by (job, consumergroup, topic) (delta(kafka_consumergroup_lag[15m])) > 0 unless on (job, consumergroup) (max_over_time(kafka_consumergroup_members[5m]) > 0 or changes(kafka_consumergroup_current_offset[5m]) > 0)
+        expr: max by (job, consumergroup, topic) (highwater_consumergroup_lag_seconds) > 300 and (sum by (job, consumergroup, topic) (delta(kafka_consumergroup_lag[15m])) > 0 or count by (job, consumergroup, topic) (kafka_consumergroup_current_offset < on (job, topic, partition) group_left () max by (job, topic, partition) (kafka_topic_partition_oldest_offset and delta(kafka_topic_partition_current_offset[15m]) > 0))) unless on (job, consumergroup) (max_over_time(kafka_consumergroup_members[5m]) > 0 or changes(kafka_consumergroup_current_offset[5m]) > 0)
         for: 15m
         labels: {severity: info}
         annotations:
@@ -266,6 +267,14 @@ groups:
           summary: "Group {{ $labels.consumergroup }} is {{ $value | humanize }} records behind in {{ $labels.topic }}"
           description: "Set the limit to what is usual for your groups."
           runbook: "As ConsumerLagGrowing. Delete groups that are no longer used: kafka-consumer-groups --delete."
+      - alert: DeadLettersLost
+        # increase() misses a counter that is above zero at its first scrape. The comparison alone would forget a loss at a restart.
+        expr: sum by (job, instance) (increase(highwater_share_dead_letters_total{result="lost"}[1h]) > 0 or (highwater_share_dead_letters_total{result="lost"} > 0 unless highwater_share_dead_letters_total{result="lost"} == last_over_time(highwater_share_dead_letters_total{result="lost"}[1d] offset 1h)))
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has archived records of a share group without writing their dead letters"
+          description: "Within the last hour, a dead-letter topic could not be used. The records are not delivered again, but stay in their own topic until retention deletes them."
+          runbook: "Search the broker's log for 'without writing them to its dead-letter topic'. Each such line names the group, the partition, the first offset and the cause. Usually the dead-letter topic does not exist, or lacks errors.deadletterqueue.group.enable=true: set that with kafka-configs. Then read the records with kafka-console-consumer --topic T --partition P --offset O, and process them by hand."
       - alert: TopicWentQuiet
         expr: sum by (job, topic) (increase(kafka_server_brokertopicmetrics_messagesin_total{topic!="",topic!~"__.*"}[10m])) == 0 and sum by (job, topic) (increase(kafka_server_brokertopicmetrics_messagesin_total{topic!="",topic!~"__.*"}[1h] offset 10m)) > 0
         for: 1m
