@@ -22,7 +22,7 @@ export const GROUP_COLUMNS = [
   { id: 'type', title: 'Type', isMinor: true, text: (group) => group.type.toLowerCase() },
   { id: 'state', title: 'State', text: (group) => group.state },
   { id: 'members', title: 'Members', isMinor: true, text: (group) => number(group.members), rank: (group) => group.members },
-  { id: 'lag', title: 'Lag', hint: 'Offsets between its commits and the high watermarks', text: lagOf, rank: (group) => group.lag },
+  { id: 'lag', title: 'Lag', hint: 'Offsets between its commits and the high watermarks, without deleted records', text: lagOf, rank: (group) => group.lag },
 ];
 
 /** @param {Group} group */

@@ -24,6 +24,7 @@ import io.highwater.broker.peer.PeerRequests;
 import io.highwater.broker.replicas.Partitions;
 import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.ControlPlane;
+import io.highwater.controlplane.TopicView;
 import io.highwater.coordination.group.GroupCoordination;
 import io.highwater.coordination.runtime.CoordinatorTime;
 import io.highwater.coordination.txn.FencingListener;
@@ -89,6 +90,10 @@ final class CoordinatorAssembly {
                 new LocalStateTopic(partitions, Topic.GROUP_METADATA_TOPIC_NAME, verifier),
                 GroupApi.mayDescribe(controlPlane.authorizer()),
                 shares.forGroups());
+        groups.listOffsetsOf(name -> {
+            TopicView topic = controlPlane.image().topic(name);
+            return topic == null ? null : topic.id();
+        });
         coordinators.add(groups);
         steps.done("groups", groups::close);
 

@@ -17,7 +17,7 @@ public record CoordinatedGroup(
         String id, String type, String state, int members, List<Committed> committed, List<AssignedMember> assigned) {
 
     /**
-     * How far a group has come in a partition.
+     * How far a group has come in a partition. {@link LogRange#lagOf} gives its lag.
      *
      * @param topic its topic
      * @param partition its index
@@ -32,11 +32,6 @@ public record CoordinatedGroup(
         /** Of a group that reads in order. */
         public Committed(String topic, int partition, long offset) {
             this(topic, partition, offset, null);
-        }
-
-        /** Never negative: the commit may be newer than the high watermark, which another broker has answered. */
-        public long lag(long highWatermark) {
-            return shareLag == null ? Math.max(0, highWatermark - offset) : shareLag;
         }
     }
 }

@@ -120,8 +120,14 @@ public record InspectionResponse(
      * @param topic its topic
      * @param partition its index
      * @param offset what the reader reads next
+     * @param logStartOffset 0 from releases up to 0.8
      * @param highWatermark exclusive
      * @param timestampMs when the first record that is left was written; -1 if none is left or that is not known
      */
-    public record Unread(String topic, int partition, long offset, long highWatermark, long timestampMs) {}
+    public record Unread(
+            String topic, int partition, long offset, long logStartOffset, long highWatermark, long timestampMs) {
+        public LogRange range() {
+            return new LogRange(logStartOffset, highWatermark);
+        }
+    }
 }

@@ -37,6 +37,11 @@ public record ReplicaState(
         List<DamagedRange> damaged,
         @Nullable RemoteState remote) {
 
+    /** What consumers can read. */
+    public LogRange range() {
+        return new LogRange(logStartOffset, highWatermark);
+    }
+
     /** A replica without a remote part. */
     public ReplicaState(
             String topic,

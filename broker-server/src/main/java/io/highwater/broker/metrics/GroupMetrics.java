@@ -92,7 +92,9 @@ public final class GroupMetrics implements SeriesSource {
     private static void writeExporterNames(SeriesWriter out, List<GroupSample> groups) {
         out.gauge(EXPORTER + "current_offset", "Next offset that a group will read");
         each(out, groups, Offset::committed);
-        out.gauge(EXPORTER + "lag", "Records from the group's offset to the high watermark; never negative");
+        out.gauge(
+                EXPORTER + "lag",
+                "Records from the group's offset to the high watermark, without deleted ones; never negative");
         each(out, groups, offset -> offset.lagRecords() < 0 ? Double.NaN : offset.lagRecords());
         out.gauge(EXPORTER + "current_offset_sum", "Sum of the offsets of a group in a topic");
         sums(out, groups, Offset::committed);

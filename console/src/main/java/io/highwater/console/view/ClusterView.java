@@ -11,6 +11,7 @@ import io.highwater.broker.inspection.InspectionResponse;
 import io.highwater.broker.inspection.InspectionResponse.ReplicaAnswer;
 import io.highwater.broker.inspection.InspectionResponse.Unread;
 import io.highwater.broker.inspection.IsrFilter;
+import io.highwater.broker.inspection.LogRange;
 import io.highwater.broker.inspection.NodeFacts;
 import io.highwater.broker.inspection.NodeQuery;
 import io.highwater.broker.inspection.PartitionName;
@@ -231,8 +232,8 @@ public final class ClusterView {
             Map<Integer, List<CoordinatedGroup>> byCoordinator = new TreeMap<>();
             answers.forEach((broker, answer) -> byCoordinator.put(broker, answer.groups()));
             boolean isComplete = hasAllCoordinators(answers);
-            return highWatermarks(GroupMerge.partitions(byCoordinator))
-                    .thenApply(highWatermarks -> GroupMerge.merge(byCoordinator, highWatermarks, isComplete));
+            return ranges(GroupMerge.partitions(byCoordinator))
+                    .thenApply(ranges -> GroupMerge.merge(byCoordinator, ranges, isComplete));
         });
     }
 
@@ -248,7 +249,7 @@ public final class ClusterView {
                         && (answer.groupFacts() == null || answer.groupFacts().ready()));
     }
 
-    private CompletionStage<Map<PartitionName, Long>> highWatermarks(Set<PartitionName> names) {
+    private CompletionStage<Map<PartitionName, LogRange>> ranges(Set<PartitionName> names) {
         ClusterImage now = image.get();
         Map<Integer, List<Position>> byLeader = new HashMap<>();
         for (PartitionName name : names) {
@@ -261,13 +262,13 @@ public final class ClusterView {
         Map<Integer, InspectionRequest> requests = new HashMap<>();
         byLeader.forEach((leader, positions) -> requests.put(leader, InspectionRequest.positions(positions)));
         return ask(now, requests).thenApply(answers -> {
-            Map<PartitionName, Long> highWatermarks = new HashMap<>();
+            Map<PartitionName, LogRange> ranges = new HashMap<>();
             for (InspectionResponse answer : answers.values()) {
                 for (Unread unread : answer.unread()) {
-                    highWatermarks.put(new PartitionName(unread.topic(), unread.partition()), unread.highWatermark());
+                    ranges.put(new PartitionName(unread.topic(), unread.partition()), unread.range());
                 }
             }
-            return highWatermarks;
+            return ranges;
         });
     }
 

@@ -3,6 +3,7 @@ package io.highwater.console.view;
 import io.highwater.broker.inspection.CoordinatedGroup;
 import io.highwater.broker.inspection.CoordinatedGroup.Committed;
 import io.highwater.broker.inspection.InspectionRequest;
+import io.highwater.broker.inspection.LogRange;
 import io.highwater.broker.inspection.PartitionName;
 import io.highwater.broker.observe.status.CoordinatedGroups;
 import io.highwater.console.view.GroupsReport.GroupLag;
@@ -38,12 +39,12 @@ final class GroupMerge {
 
     static GroupsReport merge(
             Map<Integer, List<CoordinatedGroup>> byCoordinator,
-            Map<PartitionName, Long> highWatermarks,
+            Map<PartitionName, LogRange> ranges,
             boolean isComplete) {
         List<GroupState> all = new ArrayList<>();
         byCoordinator.forEach((coordinator, groups) -> {
             for (CoordinatedGroup group : groups) {
-                all.add(state(coordinator, group, highWatermarks));
+                all.add(state(coordinator, group, ranges));
             }
         });
         all.sort(Comparator.comparing(GroupState::id).thenComparingInt(GroupState::coordinator));
@@ -58,18 +59,18 @@ final class GroupMerge {
                 || groups.stream().mapToInt(group -> group.committed().size()).sum() >= CoordinatedGroups.MOST_OFFSETS;
     }
 
-    private static GroupState state(int coordinator, CoordinatedGroup group, Map<PartitionName, Long> highWatermarks) {
+    private static GroupState state(int coordinator, CoordinatedGroup group, Map<PartitionName, LogRange> ranges) {
         List<GroupLag> partitions = new ArrayList<>();
         long sum = 0;
         for (Committed committed : group.committed()) {
-            Long highWatermark = highWatermarks.get(new PartitionName(committed.topic(), committed.partition()));
-            Long lag = highWatermark == null ? null : committed.lag(highWatermark);
+            LogRange range = ranges.get(new PartitionName(committed.topic(), committed.partition()));
+            Long lag = range == null ? null : range.lagOf(committed);
             sum += lag == null ? 0 : lag;
             partitions.add(new GroupLag(
                     committed.topic(),
                     committed.partition(),
                     committed.offset(),
-                    highWatermark == null ? -1 : highWatermark,
+                    range == null ? -1 : range.highWatermark(),
                     lag));
         }
         partitions.sort(Comparator.comparing(GroupLag::topic).thenComparingInt(GroupLag::partition));

@@ -41,7 +41,7 @@ public record GroupsReport(boolean more, boolean complete, List<GroupState> grou
      * @param partition its index
      * @param committed what the group reads next
      * @param highWatermark the leader's, -1 if it did not answer
-     * @param lag how many committed records it has not read, never negative; null if it is not known
+     * @param lag how many committed records it has not read, without deleted ones, never negative; null if it is not known
      */
     public record GroupLag(
             String topic,

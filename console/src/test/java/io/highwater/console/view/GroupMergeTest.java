@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.broker.inspection.CoordinatedGroup;
 import io.highwater.broker.inspection.CoordinatedGroup.Committed;
+import io.highwater.broker.inspection.LogRange;
 import io.highwater.broker.inspection.PartitionName;
 import io.highwater.broker.observe.status.CoordinatedGroups;
 import io.highwater.console.view.GroupsReport.GroupLag;
@@ -25,7 +26,7 @@ class GroupMergeTest {
 
         GroupsReport report = GroupMerge.merge(
                 Map.of(2, List.of(group)),
-                Map.of(new PartitionName("t", 0), 10L, new PartitionName("t", 1), 11L),
+                Map.of(new PartitionName("t", 0), new LogRange(0, 10), new PartitionName("t", 1), new LogRange(0, 11)),
                 true);
 
         assertThat(report.groups().get(0).lag()).isEqualTo(3);

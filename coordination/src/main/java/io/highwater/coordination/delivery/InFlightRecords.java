@@ -194,6 +194,16 @@ public final class InFlightRecords {
                 .sum();
     }
 
+    /** The group's lag. The start offset follows the log start only when a member fetches and holds nothing below it. */
+    public long unfinishedCount(long logStartOffset, long highWatermark) {
+        long from = Math.max(ranges.startOffset(), logStartOffset);
+        long finished = ranges.all().stream()
+                .filter(range -> range.state().isFinished() && range.lastOffset() >= from)
+                .mapToLong(range -> range.lastOffset() + 1 - Math.max(range.firstOffset(), from))
+                .sum();
+        return Math.max(0, highWatermark - from - finished);
+    }
+
     /** Null if no record is in flight. */
     public @Nullable OldestRecord oldest() {
         if (ranges.size() == 0) {

@@ -25,6 +25,7 @@ import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Plugin;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
@@ -109,6 +110,9 @@ public final class GroupCoordination extends Coordinator<GroupCoordinatorService
 
     /** Of {@code __consumer_offsets}. */
     private volatile int statePartitions = 1;
+
+    /** The zero id matches every offset. */
+    private volatile Function<String, @Nullable Uuid> topicIds = name -> Uuid.ZERO_UUID;
 
     /**
      * Starts nothing yet.
@@ -202,6 +206,16 @@ public final class GroupCoordination extends Coordinator<GroupCoordinatorService
         return all;
     }
 
+    /**
+     * From now on, a list of all offsets of a group has only those of these topics. The coordinator's own metadata would
+     * not do, because a commit can overtake them.
+     *
+     * @param currentIds by name, from the metadata that commits are checked against; null for an unknown topic
+     */
+    public void listOffsetsOf(Function<String, @Nullable Uuid> currentIds) {
+        topicIds = currentIds;
+    }
+
     /** Why its groups rebalance. */
     public GroupHistory history() {
         return history;
@@ -248,6 +262,7 @@ public final class GroupCoordination extends Coordinator<GroupCoordinatorService
                 new GroupConfigManager(config, settings.shareGroups()),
                 new GroupCoordinatorMetrics(groupCounts, registry()),
                 Plugin.wrapInstance(topicFilter, null, ""),
+                new CurrentOffsets(name -> topicIds.apply(name)),
                 tombstones -> history.onExpired(tombstones, config.offsetsRetentionMs()));
         GroupCoordinatorService service = new GroupEngine(
                         nodeId, shared, newTimer(), new GroupCoordinatorRuntimeMetrics(registry()))
@@ -412,7 +427,7 @@ public final class GroupCoordination extends Coordinator<GroupCoordinatorService
     }
 
     /**
-     * Committed offsets of one group: those asked for, or all if the topics are null.
+     * Committed offsets of one group: those asked for, or all in existing topics if the topics are null.
      *
      * <p>The library has two ways to answer. One looks at what is known to be committed, and a new leader does not know
      * at first what its predecessor had committed: offsets would be missing. The other waits for that, but refuses

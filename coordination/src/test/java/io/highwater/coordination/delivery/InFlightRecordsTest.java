@@ -35,6 +35,14 @@ class InFlightRecordsTest {
     }
 
     @Test
+    void theLagLeavesOutFinishedAndDeletedRecords() {
+        records = new InFlightRecords(1, List.of(new StateBatch(2, 3, RecordState.ACKNOWLEDGED, 1)), limits);
+
+        assertThat(IntStream.rangeClosed(0, 6).mapToObj(logStart -> records.unfinishedCount(logStart, 6)))
+                .containsExactly(3L, 3L, 2L, 2L, 2L, 1L, 0L);
+    }
+
+    @Test
     void aBatchIsFinishedUnlessTheLimitIsStrict() {
         append(0, 9);
         append(10, 19);

@@ -2,6 +2,7 @@ package io.highwater.itests.tiering;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.itests.console.Http;
 import io.highwater.itests.rig.Clients;
 import io.highwater.itests.rig.MixedCluster;
 import io.highwater.itests.rig.Scrape;
@@ -154,6 +155,10 @@ class TieredCopiesIT {
             assertThat(Scrape.of(broker).value("kafka_server_brokertopicmetrics_remotefetchrequests_total"))
                     .as("calls for the index and the batch")
                     .isEqualTo(2);
+            assertThat(Scrape.of(broker).sum("kafka_consumergroup_lag")).isEqualTo(1);
+            assertThat(Http.json(broker, "/api/groups").encode()).contains("\"highWatermark\":1,\"lag\":1");
+            assertThat(Http.json(broker, "/api/why?group=late").getString("summary"))
+                    .contains("1 record behind");
         }
     }
 

@@ -91,7 +91,7 @@ class StatedFactsIT {
             commit(consumer, 1);
             assertSays(
                     "group=billing",
-                    "has no lag",
+                    "1 record behind (only transaction markers)",
                     "the logs have only 1 transaction marker",
                     "client \"reader\" on 127.0.0.1 made its last commit, without being a member: offset 1 of payments-0.");
             assertThat(answer(cluster.broker(1), "group=billing")).doesNotContain("back from");
@@ -100,11 +100,12 @@ class StatedFactsIT {
             assertSays(
                     "group=billing",
                     "moved the commit in payments-0 back from offset 1 to 0",
-                    "payments-0 (1 record). Only the last record is left.");
+                    "payments-0 (2 records). Only the last record is left.",
+                    "includes 1 transaction marker");
 
             write(producer, producer::abortTransaction);
             commit(consumer, 2);
-            assertSays("group=billing", "payments-0 (1 record). All of it is aborted");
+            assertSays("group=billing", "payments-0 (2 records). All of it is aborted");
 
             try (var rival = consumer("billing", "rival", "classic")) {
                 commit(rival, 2);

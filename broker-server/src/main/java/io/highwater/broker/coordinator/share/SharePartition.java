@@ -218,7 +218,7 @@ public final class SharePartition {
                 partition.topicPartition(),
                 records.startOffset(),
                 records.endOffset(),
-                Math.max(0, partition.highWatermark() - records.startOffset() - records.finishedCount()),
+                records.unfinishedCount(partition.logStartOffset(), partition.highWatermark()),
                 records.endOffset() - records.startOffset() >= limits().maxInFlight(),
                 records.oldest());
     }

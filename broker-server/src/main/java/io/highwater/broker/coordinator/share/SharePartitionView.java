@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param startOffset all below is finished
  * @param endOffset no record from here on was delivered
- * @param lag offsets below the high watermark that are not finished
+ * @param lag offsets from the log start to the high watermark that are not finished
  * @param isFull whether no new record is delivered until the oldest is finished
  * @param oldest null if no record is in flight
  */

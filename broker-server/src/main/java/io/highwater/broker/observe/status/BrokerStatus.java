@@ -262,16 +262,16 @@ public final class BrokerStatus {
             Partition partition =
                     here.partitions.lookup(each.topic(), each.partition()).partition();
             if (partition != null && partition.role().leading()) {
+                long logStartOffset = partition.logStartOffset();
                 long highWatermark = partition.highWatermark();
                 boolean dated = each.offset() < highWatermark && System.nanoTime() - begunAtNanos < MOST_READING_NANOS;
                 unread.add(new Unread(
                         each.topic(),
                         each.partition(),
                         each.offset(),
+                        logStartOffset,
                         highWatermark,
-                        dated
-                                ? partition.remote().timestampAt(Math.max(each.offset(), partition.logStartOffset()))
-                                : -1));
+                        dated ? partition.remote().timestampAt(Math.max(each.offset(), logStartOffset)) : -1));
             }
         }
         return unread;

@@ -4,6 +4,7 @@ import io.highwater.broker.inspection.CoordinatedGroup;
 import io.highwater.broker.inspection.CoordinatedGroup.Committed;
 import io.highwater.broker.inspection.InspectionRequest.Position;
 import io.highwater.broker.inspection.InspectionResponse.Unread;
+import io.highwater.broker.inspection.LogRange;
 import io.highwater.broker.metrics.GroupMetrics;
 import io.highwater.broker.metrics.GroupSample;
 import io.highwater.broker.metrics.GroupSample.Offset;
@@ -92,7 +93,7 @@ public final class GroupLagSource implements GroupMetrics.View {
         Set<Position> away = new HashSet<>();
         for (CoordinatedGroup group : found) {
             for (Committed each : group.committed()) {
-                if (hosted(each) == null || elsewhere.isBehindHere(each.topic(), each.partition())) {
+                if (needsLeader(each)) {
                     away.add(position(each));
                 }
             }
@@ -108,10 +109,19 @@ public final class GroupLagSource implements GroupMetrics.View {
                 .toList();
     }
 
+    /** A follower applies retention by itself, so it may have deleted records that the leader still serves. */
+    private boolean needsLeader(Committed committed) {
+        Partition partition = hosted(committed);
+        return partition == null
+                || elsewhere.isBehindHere(committed.topic(), committed.partition())
+                || (committed.offset() < partition.logStartOffset()
+                        && !partition.role().leading());
+    }
+
     private Offset offset(Committed committed, Map<Position, Unread> answers) {
         Unread unread = answers.get(position(committed));
         if (unread != null) {
-            return offset(committed, unread.highWatermark(), unread::timestampMs);
+            return offset(committed, unread.range(), unread::timestampMs);
         }
         Partition partition = hosted(committed);
         if (partition == null) {
@@ -119,12 +129,12 @@ public final class GroupLagSource implements GroupMetrics.View {
         }
         return offset(
                 committed,
-                partition.highWatermark(),
+                new LogRange(partition.logStartOffset(), partition.highWatermark()),
                 () -> partition.remote().timestampAt(Math.max(committed.offset(), partition.logStartOffset())));
     }
 
-    private Offset offset(Committed committed, long highWatermark, LongSupplier timestampMs) {
-        long lag = committed.lag(highWatermark);
+    private Offset offset(Committed committed, LogRange range, LongSupplier timestampMs) {
+        long lag = range.lagOf(committed);
         long timestamp = lag == 0 ? -1 : timestampMs.getAsLong();
         long lagMs = timestamp < 0 ? -1 : Math.max(0, clock.wallMs() - timestamp);
         return new Offset(committed.topic(), committed.partition(), committed.offset(), lag, lag == 0 ? 0 : lagMs);

@@ -4,6 +4,7 @@ import io.highwater.broker.inspection.InspectionRequest;
 import io.highwater.broker.inspection.InspectionRequest.Position;
 import io.highwater.broker.inspection.InspectionResponse;
 import io.highwater.broker.inspection.InspectionResponse.Unread;
+import io.highwater.broker.inspection.LogRange;
 import io.highwater.broker.inspection.PartitionName;
 import io.highwater.controlplane.BrokerView;
 import io.highwater.controlplane.ClusterImage;
@@ -13,6 +14,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -21,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,7 +49,8 @@ final class RemoteLag {
     /** The same. */
     private final Map<Position, Long> timestampsMs = new ConcurrentHashMap<>();
 
-    private record Mark(long highWatermark, long knownAtMs) {}
+    /** It does not hold for a later topic of the same name. */
+    private record Mark(@Nullable Uuid topicId, LogRange range, long knownAtMs) {}
 
     /** Asks nothing yet. */
     RemoteLag(int nodeId, Supplier<ClusterImage> image, Peers peers, LongSupplier monotonicMs) {
@@ -89,14 +93,17 @@ final class RemoteLag {
 
     private @Nullable Unread known(Position position) {
         Mark mark = marks.get(partition(position));
-        if (mark == null || monotonicMs.getAsLong() - mark.knownAtMs > KEPT_MS) {
+        if (mark == null
+                || monotonicMs.getAsLong() - mark.knownAtMs > KEPT_MS
+                || !Objects.equals(mark.topicId, topicId(image.get(), position))) {
             return null;
         }
         return new Unread(
                 position.topic(),
                 position.partition(),
                 position.offset(),
-                mark.highWatermark,
+                mark.range.logStartOffset(),
+                mark.range.highWatermark(),
                 timestampsMs.getOrDefault(position, -1L));
     }
 
@@ -115,21 +122,23 @@ final class RemoteLag {
             for (int from = 0, i = 0; leader != null && from < led.size() && i < MOST_QUESTIONS; i++) {
                 int to = Math.min(led.size(), from + InspectionRequest.MOST_POSITIONS);
                 InspectionRequest question = InspectionRequest.positions(List.copyOf(led.subList(from, to)));
-                asked.add(peers.ask(leader, question).thenAccept(this::learn).toCompletableFuture());
+                asked.add(peers.ask(leader, question)
+                        .thenAccept(answer -> learn(answer, now))
+                        .toCompletableFuture());
                 from = to;
             }
         });
         return CompletableFuture.allOf(asked.toArray(new CompletableFuture<?>[0]));
     }
 
-    private void learn(@Nullable InspectionResponse answer) {
+    private void learn(@Nullable InspectionResponse answer, ClusterImage whenAsked) {
         if (answer == null) {
             return;
         }
         long nowMs = monotonicMs.getAsLong();
         for (Unread each : answer.unread()) {
-            marks.put(new PartitionName(each.topic(), each.partition()), new Mark(each.highWatermark(), nowMs));
             Position position = new Position(each.topic(), each.partition(), each.offset());
+            marks.put(partition(position), new Mark(topicId(whenAsked, position), each.range(), nowMs));
             if (each.timestampMs() >= 0) {
                 timestampsMs.put(position, each.timestampMs());
             } else {
@@ -143,6 +152,11 @@ final class RemoteLag {
         positions.forEach(each -> partitions.add(partition(each)));
         marks.keySet().retainAll(partitions);
         timestampsMs.keySet().retainAll(positions);
+    }
+
+    private static @Nullable Uuid topicId(ClusterImage image, Position position) {
+        PartitionView view = image.partition(position.topic(), position.partition());
+        return view == null ? null : view.topicId();
     }
 
     private static PartitionName partition(Position position) {

@@ -173,7 +173,7 @@ final class GroupDiagnosis {
     /** Where it began, its members and commits, where its lag is, and what its topics hold. */
     private List<Finding> facts() {
         List<Finding> facts = new ArrayList<>(recent.beginnings(Long.MAX_VALUE));
-        if (facts.isEmpty() && lag.total() == 0 && group.committed().stream().anyMatch(each -> each.offset() > 0)) {
+        if (facts.isEmpty() && lag.hasReadAll() && group.committed().stream().anyMatch(each -> each.offset() > 0)) {
             facts.add(
                     Finding.fact(
                             "START_UNKNOWN",
@@ -274,7 +274,8 @@ final class GroupDiagnosis {
                             ? ", and has no lag" + (isPartial ? " where it has committed" : "")
                             : ", and its lag is not known");
         }
-        return state + ", and " + (isKnown && !isPartial ? "" : "at least ") + count(lag.total(), "record") + " behind";
+        return state + ", and " + (isKnown && !isPartial ? "" : "at least ") + count(lag.total(), "record") + " behind"
+                + (isKnown && !isPartial && lag.hasReadAll() ? " (only transaction markers)" : "");
     }
 
     /** What holds now in the group itself. */

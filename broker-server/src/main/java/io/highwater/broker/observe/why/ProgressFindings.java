@@ -5,6 +5,7 @@ import static io.highwater.broker.observe.why.Sentences.count;
 import io.highwater.broker.inspection.CommitProgress;
 import io.highwater.broker.inspection.GroupFacts.GroupDetails;
 import io.highwater.broker.inspection.GroupMember;
+import io.highwater.broker.inspection.LogRange;
 import io.highwater.broker.inspection.PartitionName;
 import io.highwater.broker.inspection.ReplicaState;
 import io.highwater.broker.inspection.journal.PartitionReaders;
@@ -76,8 +77,9 @@ final class ProgressFindings {
             return Evidence.readableEnd(leader, offset);
         }
 
+        /** Only the part that an open transaction does not hold back. */
         long lag() {
-            return end() - Math.max(offset, leader.logStartOffset());
+            return new LogRange(leader.logStartOffset(), end()).countFrom(offset);
         }
 
         /** A smaller lag may be only markers of transactions, and without a commit the group may begin at the end. */
@@ -220,7 +222,7 @@ final class ProgressFindings {
                     "NOT_ASSIGNED", false, null, "No member is assigned any partition, so none reads records for it."));
         } else {
             Map<PartitionName, Long> lags =
-                    GroupLag.of(evidence, details.group()).byPartition();
+                    GroupLag.of(evidence, details.group()).withoutMarkers();
             orphans.stream()
                     .filter(place -> lags.getOrDefault(place.name, place.lag()) > 0)
                     .collect(Collectors.groupingBy(
@@ -410,7 +412,7 @@ final class ProgressFindings {
         long lag = 0;
         for (Place place : places) {
             CommitProgress.Mark earlier = place.earlier();
-            lag += place.offset >= 0 ? Math.max(0, place.lag()) : 0;
+            lag += place.offset >= 0 ? place.lag() : 0;
             if (earlier != null) {
                 committedPerSecond += (place.offset - earlier.offset()) * 1000.0 / earlier.ageMs();
                 writtenPerSecond += Math.max(0, place.end() - earlier.highWatermark()) * 1000.0 / earlier.ageMs();

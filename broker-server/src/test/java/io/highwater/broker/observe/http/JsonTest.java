@@ -39,7 +39,7 @@ class JsonTest {
                 "t", 0, 1, 5, 0, 6, 6, 9_007_199_254_740_993L, -1, new ReplicaState.LogSize(100, 0, 1, 0), leader);
         InspectionResponse answer = new InspectionResponse(
                 List.of(new ReplicaAnswer(replica, null), new ReplicaAnswer(null, "KAFKA_STORAGE_ERROR")),
-                List.of(new InspectionResponse.Unread("t", 0, 3, 5, 1_796_009_517_150L)),
+                List.of(new InspectionResponse.Unread("t", 0, 3, 4, 5, 1_796_009_517_150L)),
                 new EventPage(8, List.of()),
                 List.of(new IsrChange("t", 0, 2, 1, 5, null, "why \"quoted\"\n\u0001", true)),
                 List.of(new CoordinatedGroup(

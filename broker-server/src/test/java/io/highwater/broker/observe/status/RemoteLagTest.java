@@ -8,8 +8,8 @@ import io.highwater.broker.inspection.InspectionRequest.Position;
 import io.highwater.broker.inspection.InspectionResponse;
 import io.highwater.broker.inspection.InspectionResponse.Unread;
 import io.highwater.controlplane.BrokerView;
-import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.ImageBuilder;
+import io.highwater.controlplane.TopicView;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -37,8 +38,7 @@ class RemoteLagTest {
         }
         image.topic(TestCluster.topic("second", 1, 2));
         image.topic(TestCluster.topic("third", 1, 3));
-        ClusterImage built = image.build();
-        return new RemoteLag(1, () -> built, this::ask, () -> nowMs);
+        return new RemoteLag(1, image::build, this::ask, () -> nowMs);
     }
 
     private CompletionStage<@Nullable InspectionResponse> ask(BrokerView broker, InspectionRequest question) {
@@ -68,8 +68,8 @@ class RemoteLagTest {
     @Test
     void eachLeaderIsAskedAboutWhatItLeads() {
         RemoteLag elsewhere = here();
-        Unread ofTwo = new Unread("second", 0, 7, 9, 500);
-        Unread ofThree = new Unread("third", 0, 4, 4, -1);
+        Unread ofTwo = new Unread("second", 0, 7, 2, 9, 500);
+        Unread ofThree = new Unread("third", 0, 4, 2, 4, -1);
         answers(2, ofTwo);
         answers(3, ofThree);
 
@@ -83,7 +83,7 @@ class RemoteLagTest {
     @Test
     void whatASilentLeaderHasSaidIsToldForAWhileAlsoToAGroupThatHasMovedOn() {
         RemoteLag elsewhere = here();
-        answers(2, new Unread("second", 0, 7, 9, 500));
+        answers(2, new Unread("second", 0, 7, 2, 9, 500));
         elsewhere.of(Set.of(OF_TWO), PATIENCE_MS);
         answers.remove(2);
 
@@ -92,17 +92,30 @@ class RemoteLagTest {
 
         assertThat(elsewhere.of(Set.of(OF_TWO, further), PATIENCE_MS))
                 .containsOnly(
-                        Map.entry(OF_TWO, new Unread("second", 0, 7, 9, 500)),
-                        Map.entry(further, new Unread("second", 0, 8, 9, -1)));
+                        Map.entry(OF_TWO, new Unread("second", 0, 7, 2, 9, 500)),
+                        Map.entry(further, new Unread("second", 0, 8, 2, 9, -1)));
         nowMs++;
         assertThat(elsewhere.of(Set.of(OF_TWO, further), PATIENCE_MS)).isEmpty();
+    }
+
+    @Test
+    void whatASilentLeaderHasSaidDoesNotHoldForANewTopicOfTheSameName() {
+        RemoteLag elsewhere = here();
+        answers(2, new Unread("second", 0, 7, 2, 9, 500));
+        assertThat(elsewhere.of(Set.of(OF_TWO), PATIENCE_MS)).isNotEmpty();
+        answers.remove(2);
+
+        Uuid id = new Uuid(8, 1);
+        image.topic(new TopicView("second", id, List.of(TestCluster.partition("second", id, 0, 2, List.of(2)))));
+
+        assertThat(elsewhere.of(Set.of(OF_TWO), PATIENCE_MS)).isEmpty();
     }
 
     @Test
     void anAnswerThatComesTooLateIsForTheNextTime() {
         RemoteLag elsewhere = here();
         CompletableFuture<@Nullable InspectionResponse> late = new CompletableFuture<>();
-        Unread ofTwo = new Unread("second", 0, 7, 9, 500);
+        Unread ofTwo = new Unread("second", 0, 7, 2, 9, 500);
         answers.put(2, late);
 
         assertThat(elsewhere.of(Set.of(OF_TWO), 1)).isEmpty();

@@ -3,6 +3,7 @@ package io.highwater.broker.observe.why;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.broker.inspection.CoordinatedGroup;
+import io.highwater.broker.inspection.LogRange;
 import io.highwater.broker.inspection.PartitionName;
 import io.highwater.broker.observe.status.CoordinatedGroups;
 import java.util.Collections;
@@ -11,8 +12,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class LagTotalsTest {
-    private static final Map<PartitionName, Long> ENDS =
-            Map.of(new PartitionName("a", 0), 10L, new PartitionName("b", 0), 20L);
+    private static final Map<PartitionName, LogRange> ENDS =
+            Map.of(new PartitionName("a", 0), new LogRange(0, 10), new PartitionName("b", 0), new LogRange(0, 20));
 
     @Test
     void aLagThatIsNotKnownInAllPartitionsIsLeftOut() {

@@ -2,6 +2,7 @@ package org.apache.kafka.coordinator.group;
 
 import static java.util.Objects.requireNonNull;
 
+import io.highwater.coordination.group.CurrentOffsets;
 import io.highwater.coordination.pattern.PatternThreads;
 import io.highwater.coordination.runtime.CoordinatorTime;
 import java.util.List;
@@ -14,6 +15,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Plugin;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
+import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.internals.LogContext;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorExecutor;
@@ -35,9 +38,9 @@ import org.apache.kafka.timeline.SnapshotRegistry;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the library's shard of groups with two corrections. The library deletes a streams group before its topology, and
- * then keeps the names of its topics for ever. And it compiles a new pattern on a thread whose stack may be too small.
- * The constructors are only visible in this package.
+ * Builds the library's shard of groups with three corrections. The library deletes a streams group before its topology, and
+ * then keeps the names of its topics for ever. It compiles a new pattern on a thread whose stack may be too small. And
+ * it lists the offsets of deleted topics. The constructors are only visible in this package.
  */
 public final class GroupShardBuilder implements CoordinatorShardBuilder<GroupCoordinatorShard, CoordinatorRecord> {
     /**
@@ -50,6 +53,7 @@ public final class GroupShardBuilder implements CoordinatorShardBuilder<GroupCoo
             GroupConfigManager groupConfigs,
             GroupCoordinatorMetrics metrics,
             Plugin<Authorizer> authorizer,
+            CurrentOffsets currentOffsets,
             Consumer<List<CoordinatorRecord>> onExpired) {}
 
     private final Shared shared;
@@ -160,6 +164,11 @@ public final class GroupShardBuilder implements CoordinatorShardBuilder<GroupCoo
                 return pattern == null || pattern.isEmpty()
                         ? super.consumerGroupHeartbeat(context, request)
                         : PatternThreads.call(() -> super.consumerGroupHeartbeat(context, request));
+            }
+
+            @Override
+            public OffsetFetchResponseGroup fetchOffsets(OffsetFetchRequestGroup request, long asOfOffset) {
+                return shared.currentOffsets().fetch(request, each -> super.fetchOffsets(each, asOfOffset));
             }
 
             @Override
