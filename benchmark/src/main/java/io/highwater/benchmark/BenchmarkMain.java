@@ -92,7 +92,7 @@ public final class BenchmarkMain {
         if (options.whyPrintOnly() != null) {
             progress.print("no document is changed, because " + options.whyPrintOnly());
         }
-        Product highwater = Product.highwater("Highwater", home);
+        Product highwater = highwater();
         Path against = options.against();
         Product baseline = against == null ? Product.kafka(home) : Product.highwater("Baseline", against);
         if (against != null) {
@@ -111,15 +111,17 @@ public final class BenchmarkMain {
                 progress.print(section.name() + ": left out, because only root can mount a file system");
                 continue;
             }
-            Optional<String> noClient =
-                    section.name().equals(LibrdkafkaSection.NAME) ? LibrdkafkaClient.obstacle() : Optional.empty();
-            if (options.sections().size() > 1 && noClient.isPresent()) {
-                progress.print(section.name() + ": left out, because " + noClient.get());
+            Optional<String> lack = section.obstacle();
+            if (options.sections().size() > 1 && lack.isPresent()) {
+                progress.print(section.name() + ": left out, because " + lack.get());
                 continue;
             }
-            require(section.name(), noClient);
+            require(section.name(), lack);
             boolean isScrub = section.name().equals(Sections.SCRUB);
             Product theirs = isScrub ? ScrubLoad.withoutScrub(highwater) : baseline;
+            if (section.name().equals(BusyDiskSections.SLOW_SYNCS) && against == null) {
+                theirs = BusyDiskSections.withoutWriteBack(highwater);
+            }
             Product ours = isScrub ? ScrubLoad.alwaysScrubbing(highwater) : highwater;
             SectionRunner runner = runner(section.name(), section.needsDisk() ? disk : place, logs, theirs, ours);
             attempt(
@@ -127,7 +129,9 @@ public final class BenchmarkMain {
                     options.command(section),
                     runner.workspace().fileSystem(),
                     runner,
-                    () -> runner.run(section));
+                    () -> network.withBaseline() == network.withHighwater()
+                            ? runner.run(section)
+                            : runner.runOne(section, network.withBaseline()));
         }
         double length = options.factors().length();
         if (isDistanceChosen) {
@@ -174,6 +178,14 @@ public final class BenchmarkMain {
         return true;
     }
 
+    private Product highwater() {
+        Product product = Product.highwater("Highwater", home);
+        for (String setting : options.settings()) {
+            product = product.with(product.name(), setting);
+        }
+        return product;
+    }
+
     private static void require(String section, Optional<String> obstacle) throws IOException {
         if (obstacle.isPresent()) {
             throw new IOException(section + " cannot run: " + obstacle.get());
@@ -187,8 +199,8 @@ public final class BenchmarkMain {
         return new SectionRunner(workspace, theirs, ours, options.port(), progress);
     }
 
-    private static Workspace workspace(Path data, Path logs) throws IOException {
-        Workspace workspace = new Workspace(data, logs);
+    private Workspace workspace(Path data, Path logs) throws IOException {
+        Workspace workspace = new Workspace(data, logs, options.profiles());
         Runtime.getRuntime().addShutdownHook(new Thread(workspace::close));
         return workspace;
     }

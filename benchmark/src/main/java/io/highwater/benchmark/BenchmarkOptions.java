@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  * The command line, which {@code bin/benchmark --help} explains.
  *
  * @param wholeSections those that have no scenarios to choose from
+ * @param settings more for the nodes of this checkout, each as NAME=VALUE
+ * @param profiles the directory for flight recordings of the nodes
  * @param whyPrintOnly why the figures are not written to the documents; null if they are
  */
 record BenchmarkOptions(
@@ -28,6 +30,8 @@ record BenchmarkOptions(
         NetworkOptions network,
         @Nullable Path against,
         @Nullable Path data,
+        List<String> settings,
+        @Nullable Path profiles,
         int port,
         boolean list,
         @Nullable String whyPrintOnly) {
@@ -56,7 +60,7 @@ record BenchmarkOptions(
     /** Throws {@link IllegalArgumentException} with a message for the user. */
     static BenchmarkOptions parse(Map<String, String> environment, String... words) {
         OptionParser parser = new OptionParser(false);
-        Stream.of("against", "data", "length", "size", "port")
+        Stream.of("against", "data", "length", "size", "port", "set", "profile")
                 .forEach(name -> parser.accepts(name).withRequiredArg());
         NetworkOptions.OPTIONS.forEach(name -> parser.accepts(name).withRequiredArg());
         parser.accepts("print");
@@ -78,7 +82,8 @@ record BenchmarkOptions(
                 throw new IllegalArgumentException(TestKitSection.NAME + " does not take --against");
             }
             List<Section> sections = choose(factors.all(), names);
-            Optional<String> tuning = tuning(environment);
+            checkOneProduct(given, names, sections);
+            Optional<String> tuning = tuning(given, environment);
             if (given.has("results") && tuning.isPresent()) {
                 throw new IllegalArgumentException(
                         "--results keeps only figures with default settings, but " + tuning.get());
@@ -90,6 +95,8 @@ record BenchmarkOptions(
                     NetworkOptions.parse(given, names),
                     against,
                     path(given, "data"),
+                    settings(given),
+                    path(given, "profile"),
                     firstPort(given),
                     given.has("list"),
                     reasonToPrint(given, names, environment));
@@ -159,14 +166,45 @@ record BenchmarkOptions(
         if (factor(given, "length") < 1) {
             return "--length is below 1";
         }
-        return tuning(environment).orElse(null);
+        return given.has("product")
+                ? "--product is given"
+                : tuning(given, environment).orElse(null);
     }
 
-    private static Optional<String> tuning(Map<String, String> environment) {
-        return TUNING.stream()
-                .filter(name -> !environment.getOrDefault(name, "").isBlank())
-                .map(name -> name + " is set")
+    private static Optional<String> tuning(OptionSet given, Map<String, String> environment) {
+        return Stream.concat(
+                        Stream.of("set", "profile").filter(given::has).map(name -> "--" + name + " is given"),
+                        TUNING.stream()
+                                .filter(name -> !environment.getOrDefault(name, "").isBlank())
+                                .map(name -> name + " is set"))
                 .findFirst();
+    }
+
+    /** The sections that start their nodes in other ways know nothing of these options. */
+    private static void checkOneProduct(OptionSet given, List<String> names, List<Section> sections) {
+        for (String option : List.of("product", "set", "profile")) {
+            for (String name : names) {
+                boolean isNetwork = NetworkOptions.names().contains(name);
+                if (given.has(option) && (WHOLE_SECTIONS.contains(name) || (isNetwork && !option.equals("product")))) {
+                    throw new IllegalArgumentException(name + " does not take --" + option);
+                }
+            }
+        }
+        for (Section section : sections) {
+            if (section.hasNoBaseline() && "kafka".equals(given.valueOf("product"))) {
+                throw new IllegalArgumentException(section.name() + " runs only on Highwater");
+            }
+        }
+    }
+
+    private static List<String> settings(OptionSet given) {
+        List<String> settings = given.valuesOf("set").stream().map(Object::toString).toList();
+        for (String setting : settings) {
+            if (setting.indexOf('=') < 1) {
+                throw new IllegalArgumentException("--set takes NAME=VALUE, not '" + setting + "'");
+            }
+        }
+        return settings;
     }
 
     private static double factor(OptionSet given, String name) {

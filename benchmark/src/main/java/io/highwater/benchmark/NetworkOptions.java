@@ -32,12 +32,15 @@ record NetworkOptions(
                 .filter(fault -> isWhole || names.contains(scenario(fault)))
                 .toList();
         for (String option : OPTIONS) {
-            if (faults.isEmpty() && given.has(option)) {
+            if (faults.isEmpty() && given.has(option) && !option.equals("product")) {
                 throw new IllegalArgumentException("--" + option + " is only for the section " + NetworkSection.NAME);
             }
         }
         List<String> layouts = oneOrAll(given, "layout", Layout.COMBINED.word(), Layout.SEPARATE.word());
         List<String> products = oneOrAll(given, "product", "kafka", "highwater", "mixed");
+        if (products.equals(List.of("mixed")) && (faults.isEmpty() || !names().containsAll(names))) {
+            throw new IllegalArgumentException("--product mixed is only for the section " + NetworkSection.NAME);
+        }
         return new NetworkOptions(
                 faults,
                 isWhole,

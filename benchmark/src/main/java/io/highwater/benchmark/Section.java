@@ -1,13 +1,19 @@
 package io.highwater.benchmark;
 
 import io.highwater.benchmark.load.AddBrokerLoad;
+import io.highwater.benchmark.load.BeyondMemoryLoad;
+import io.highwater.benchmark.load.LibrdkafkaClient;
 import io.highwater.benchmark.load.MeasuredLoad;
 import io.highwater.benchmark.load.StartLoad;
 import io.highwater.benchmark.measure.Alternation;
 import io.highwater.benchmark.nodes.ClusterPlan;
+import io.highwater.benchmark.nodes.ControlGroup;
 import io.highwater.benchmark.nodes.MeasuredCluster;
+import io.highwater.benchmark.nodes.SlowSyncs;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * One table of figures.
@@ -27,6 +33,8 @@ record Section(String name, int nodes, boolean tls, boolean freshNodes, List<Sce
         return DiskSections.NAMES.contains(name)
                 || LightSections.NAMES.contains(name)
                 || needsRoot()
+                || name.equals(BusyDiskSections.BEYOND_MEMORY)
+                || name.equals(BusyDiskSections.BUSY_DISK)
                 || name.equals(ApplicationsSection.NAME)
                 || name.equals(Sections.COLD_DISK)
                 || name.equals(Sections.VERIFY)
@@ -40,6 +48,7 @@ record Section(String name, int nodes, boolean tls, boolean freshNodes, List<Sce
             case DiskSections.ONE_REPLICA, DiskSections.THREE_REPLICAS ->
                 Map.of("log.flush.scheduler.interval.ms", 200, "log.flush.interval.ms", Long.MAX_VALUE);
             case DiskSections.OVERLOAD -> Map.of("log.retention.check.interval.ms", 1_000);
+            case BusyDiskSections.BEYOND_MEMORY -> BeyondMemoryLoad.NODE_SETTINGS;
             case Sections.ADD_BROKER -> AddBrokerLoad.nodeSettings();
             case Sections.START, Sections.WAITS -> StartLoad.NODE_SETTINGS;
             case FleetSection.NAME -> FleetSection.NODE_SETTINGS;
@@ -62,13 +71,38 @@ record Section(String name, int nodes, boolean tls, boolean freshNodes, List<Sce
         return switch (name) {
             case Sections.HUNG_DISK, DiskSections.QUIET -> ClusterPlan.Disks.OWN;
             case DiskSections.SLOW -> ClusterPlan.Disks.ONE_SLOW;
+            case BusyDiskSections.SLOW_SYNCS -> ClusterPlan.Disks.SLOW_SYNCS;
+            case BusyDiskSections.BEYOND_MEMORY, BusyDiskSections.BUSY_DISK ->
+                scenarios.stream().anyMatch(BusyDiskSections::needsVolumes)
+                        ? ClusterPlan.Disks.VOLUMES
+                        : ClusterPlan.Disks.SHARED;
             default -> ClusterPlan.Disks.SHARED;
         };
     }
 
+    /** A quorum of two would not let the follower stop. */
+    int controllers() {
+        return name.equals(BusyDiskSections.BEYOND_MEMORY) ? 1 : nodes;
+    }
+
+    /** The limit of each node, or 0. */
+    int memoryMiB() {
+        return name.equals(BusyDiskSections.BEYOND_MEMORY) ? BusyDiskSections.MEMORY_MIB : 0;
+    }
+
+    /** Says what this machine lacks for it. */
+    Optional<String> obstacle() throws IOException, InterruptedException {
+        if (name.equals(LibrdkafkaSection.NAME)) {
+            return LibrdkafkaClient.obstacle();
+        }
+        boolean needsGroups = memoryMiB() > 0 || disks() == ClusterPlan.Disks.VOLUMES;
+        Optional<String> noGroups = needsGroups ? ControlGroup.obstacle() : Optional.empty();
+        return noGroups.isEmpty() && disks().haveSlowSyncs() ? SlowSyncs.obstacle() : noGroups;
+    }
+
     /** Whether it mounts file systems. */
     boolean needsRoot() {
-        return disks() != ClusterPlan.Disks.SHARED;
+        return disks().areMounted();
     }
 
     boolean hasNoBaseline() {

@@ -26,10 +26,19 @@ record SectionRunner(Workspace workspace, Product baseline, Product highwater, i
         for (Scenario scenario : section.scenarios()) {
             rows.addAll(
                     section.hasNoBaseline()
-                            ? alone(section, scenario)
+                            ? alone(highwater, section, scenario)
                             : onNewClusters(section.with(List.of(scenario))));
         }
         return rows;
+    }
+
+    /** Measures only one of the two products, each scenario on new nodes. */
+    List<FigureRow> runOne(Section section, boolean isBaseline) throws Exception {
+        List<FigureRow> rows = new ArrayList<>();
+        for (Scenario scenario : section.scenarios()) {
+            rows.addAll(alone(isBaseline ? baseline : highwater, section.with(List.of(scenario)), scenario));
+        }
+        return isBaseline ? rows.stream().map(FigureRow::asBaseline).toList() : rows;
     }
 
     private List<FigureRow> onNewClusters(Section section) throws Exception {
@@ -55,13 +64,13 @@ record SectionRunner(Workspace workspace, Product baseline, Product highwater, i
         }
     }
 
-    private List<FigureRow> alone(Section section, Scenario scenario) throws Exception {
-        try (MeasuredCluster ours = cluster(highwater, section, firstPort)) {
+    private List<FigureRow> alone(Product product, Section section, Scenario scenario) throws Exception {
+        try (MeasuredCluster ours = cluster(product, section, firstPort)) {
             try {
                 ours.start(section.name());
                 ours.awaitReady();
                 progress.print(
-                        section.name() + ": " + scenario.title() + " on " + highwater.name() + " alone, for minutes");
+                        section.name() + ": " + scenario.title() + " on " + product.name() + " alone");
                 MeasuredLoad load = scenario.load().open(ours);
                 List<Turn> turns = scenario.alternation()
                         .alone(
@@ -108,7 +117,9 @@ record SectionRunner(Workspace workspace, Product baseline, Product highwater, i
                         section.store(),
                         port,
                         section.nodeSettings(),
-                        section.disks()));
+                        section.disks(),
+ section.controllers(),
+ section.memoryMiB()));
     }
 
     private static void verify(MeasuredCluster cluster, Scenario scenario, MeasuredLoad load) throws IOException {

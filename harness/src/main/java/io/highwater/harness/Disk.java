@@ -58,7 +58,19 @@ public final class Disk implements AutoCloseable {
 
     /** The ext4 in the file {@code PATH.fuse}. Direct I/O passes whole writes on to that file, not single pages. */
     public static Disk throughFuse(Path path) throws IOException {
-        return new Disk(path, "d=$(losetup -f --show --direct-io=on \"$0.fuse\") && mount $d \"$0\" && losetup -d $d");
+        return new Disk(path, mountDirectly("fuse"));
+    }
+
+    /** Like {@link #ext4}, but the page cache does not keep its file, so what it reads comes from the real disk. */
+    public static Disk uncached(Path path, int gibibytes, String options) throws IOException {
+        format(path, gibibytes, options);
+        return new Disk(path, mountDirectly("img"));
+    }
+
+    /** The loop device goes away with the mount, or at once if that fails. */
+    private static String mountDirectly(String extension) {
+        return "d=$(losetup -f --show --direct-io=on \"$0." + extension
+                + "\") && { mount $d \"$0\"; status=$?; losetup -d $d; exit $status; }";
     }
 
     public Path path() {

@@ -15,9 +15,26 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 
-/** The ports and settings of a cluster whose nodes are broker and controller. Both products get the same. */
+/**
+ * The ports and settings of a cluster. Both products get the same.
+ *
+ * @param controllers so many of the brokers, from the first on, are controllers too
+ * @param memoryMiB the limit of each node, page cache included; 0 for none
+ */
 public record ClusterPlan(
-        int nodes, Listeners listeners, Store store, int firstPort, Map<String, Object> more, Disks disks) {
+        int nodes,
+        Listeners listeners,
+        Store store,
+        int firstPort,
+        Map<String, Object> more,
+        Disks disks,
+        int controllers,
+        int memoryMiB) {
+    public ClusterPlan(
+            int nodes, Listeners listeners, Store store, int firstPort, Map<String, Object> more, Disks disks) {
+        this(nodes, listeners, store, firstPort, more, disks, nodes, 0);
+    }
+
     /** How clients reach the nodes. */
     public enum Listeners {
         PLAIN,
@@ -32,7 +49,19 @@ public record ClusterPlan(
         /** Each has a {@link LoopDisk}. */
         OWN,
         /** Only the last one has, and it can be slowed down. */
-        ONE_SLOW
+        ONE_SLOW,
+        /** Shared, with {@link SlowSyncs}. */
+        SLOW_SYNCS,
+        /** Each has a {@link LoopDisk} that takes {@link DiskLimits}, with {@link SlowSyncs}. */
+        VOLUMES;
+
+        public boolean areMounted() {
+            return this != SHARED && this != SLOW_SYNCS;
+        }
+
+        public boolean haveSlowSyncs() {
+            return this == SLOW_SYNCS || this == VOLUMES;
+        }
     }
 
     /** Where tiered segments or backups go. */
@@ -57,6 +86,11 @@ public record ClusterPlan(
 
     int port(int id) {
         return firstPort + PORTS_PER_NODE * (id - 1);
+    }
+
+    /** The max heap of a node with a limit of memory. */
+    int heapMiB() {
+        return memoryMiB * 3 / 8;
     }
 
     boolean needsKey() {
@@ -94,15 +128,17 @@ public record ClusterPlan(
     }
 
     Properties nodeSettings(int id, Path data, Path keyStore, Path storeDirectory) {
+        boolean isController = id <= controllers;
+        String controllerListener = isController ? ",CONTROLLER://" + HOST + ":" + (port(id) + 1) : "";
         Map<String, Object> settings = new HashMap<>();
-        settings.put("process.roles", "broker,controller");
+        settings.put("process.roles", isController ? "broker,controller" : "broker");
         settings.put("node.id", id);
         settings.put("log.dirs", data);
-        settings.put("controller.quorum.voters", eachNode(node -> node + "@" + HOST + ":" + (port(node) + 1)));
+        settings.put("controller.quorum.voters", firstNodes(controllers, node -> node + "@" + HOST + ":" + (port(node) + 1)));
         settings.put("controller.listener.names", "CONTROLLER");
         settings.put("inter.broker.listener.name", "CLIENTS");
         settings.put(
-                "listeners", "CLIENTS://" + HOST + ":" + port(id) + ",CONTROLLER://" + HOST + ":" + (port(id) + 1));
+                "listeners", "CLIENTS://" + HOST + ":" + port(id) + controllerListener);
         settings.put(
                 "listener.security.protocol.map",
                 "CONTROLLER:PLAINTEXT,CLIENTS:" + (listeners == Listeners.TLS ? "SSL" : "PLAINTEXT"));
@@ -110,7 +146,7 @@ public record ClusterPlan(
         settings.put("default.replication.factor", nodes);
         settings.put("offsets.topic.replication.factor", nodes);
         settings.put("transaction.state.log.replication.factor", nodes);
-        settings.put("min.insync.replicas", nodes / 2 + 1);
+        settings.put("min.insync.replicas", controllers / 2 + 1);
         settings.put("transaction.state.log.min.isr", nodes / 2 + 1);
         settings.put("share.coordinator.state.topic.replication.factor", nodes);
         settings.put("share.coordinator.state.topic.min.isr", nodes / 2 + 1);
@@ -139,7 +175,7 @@ public record ClusterPlan(
 
     Map<String, Object> clientSettings(Path keyStore) {
         Map<String, Object> settings = new HashMap<>();
-        settings.put("bootstrap.servers", eachNode(node -> HOST + ":" + port(node)));
+        settings.put("bootstrap.servers", firstNodes(nodes, node -> HOST + ":" + port(node)));
         if (listeners == Listeners.TLS) {
             settings.putAll(tlsClientSettings(keyStore));
         }
@@ -179,7 +215,7 @@ public record ClusterPlan(
         return Map.of("ssl." + kind + ".location", file.toString(), "ssl." + kind + ".password", PASSWORD);
     }
 
-    private String eachNode(Function<Integer, String> text) {
-        return IntStream.rangeClosed(1, nodes).boxed().map(text).collect(Collectors.joining(","));
+    private static String firstNodes(int count, Function<Integer, String> text) {
+        return IntStream.rangeClosed(1, count).boxed().map(text).collect(Collectors.joining(","));
     }
 }

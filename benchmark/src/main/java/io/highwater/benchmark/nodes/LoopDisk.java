@@ -11,6 +11,9 @@ import java.nio.file.Path;
 public record LoopDisk(Disk disk) {
     private static final int GIBIBYTES = 4;
 
+    /** Its file is sparse. */
+    private static final int VOLUME_GIBIBYTES = 64;
+
     /** The file system then writes nothing by itself. */
     private static final String OPTIONS = "-E lazy_itable_init=0,lazy_journal_init=0";
 
@@ -20,6 +23,13 @@ public record LoopDisk(Disk disk) {
     /** The workspace thaws and unmounts it at the latest. */
     static LoopDisk mount(Workspace workspace, Path path, boolean canBeSlow) throws Exception {
         LoopDisk disk = new LoopDisk(canBeSlow ? slowDisk(workspace, path) : Disk.ext4(path, GIBIBYTES, OPTIONS));
+        workspace.beforeClose(disk::release);
+        return disk;
+    }
+
+    /** A large one, with no cache below it. */
+    static LoopDisk mountVolume(Workspace workspace, Path path) throws IOException {
+        LoopDisk disk = new LoopDisk(Disk.uncached(path, VOLUME_GIBIBYTES, OPTIONS + " -T largefile"));
         workspace.beforeClose(disk::release);
         return disk;
     }
@@ -44,10 +54,18 @@ public record LoopDisk(Disk disk) {
 
     /** The writes that its device has completed so far. */
     public long writes() throws IOException {
+        return Long.parseLong(deviceFile("stat").split(" +", -1)[WRITES]);
+    }
+
+    /** The major and the minor number, with a colon between them. */
+    String deviceNumbers() throws IOException {
+        return deviceFile("dev");
+    }
+
+    private String deviceFile(String name) throws IOException {
         String device =
                 Path.of(Files.getFileStore(disk.path()).name()).getFileName().toString();
-        return Long.parseLong(
-                Files.readString(Path.of("/sys/block", device, "stat")).trim().split(" +", -1)[WRITES]);
+        return Files.readString(Path.of("/sys/block", device, name)).trim();
     }
 
     public void freeze() {

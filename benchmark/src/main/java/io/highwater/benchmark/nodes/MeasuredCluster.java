@@ -32,6 +32,7 @@ public final class MeasuredCluster implements AutoCloseable {
     private final S3Server s3;
     private final List<MeasuredNode> nodes = new ArrayList<>();
     private final Map<Integer, LoopDisk> disks = new HashMap<>();
+    private final Map<Integer, ControlGroup> groups = new HashMap<>();
     private final List<String> topics = new ArrayList<>();
     private int topicsCreated;
 
@@ -56,22 +57,71 @@ public final class MeasuredCluster implements AutoCloseable {
         } else if (plan.store() == ClusterPlan.Store.S3) {
             s3.start(workspace, store());
         }
+        List<String> slowSyncs = plan.disks().haveSlowSyncs() ? slowSyncs().build(workspace) : List.of();
         for (int id = 1; id <= plan.nodes(); id++) {
+            List<String> limits = new ArrayList<>(limits(id));
+            limits.addAll(slowSyncs);
             Path log = workspace.log(label + "-" + name().replace(' ', '-') + "-node-" + id);
             Path data = directory.resolve("node-" + id);
             boolean canBeSlow = plan.disks() == ClusterPlan.Disks.ONE_SLOW && id == size();
             if (canBeSlow || plan.disks() == ClusterPlan.Disks.OWN) {
                 disks.put(id, LoopDisk.mount(workspace, data, canBeSlow));
                 data = data.resolve("data");
+            } else if (plan.disks() == ClusterPlan.Disks.VOLUMES) {
+                disks.put(id, LoopDisk.mountVolume(workspace, data));
+                data = data.resolve("data");
             }
             MeasuredNode node = new MeasuredNode(workspace, product, data, log, plan.port(id));
             node.configure(plan.nodeSettings(id, node.data(), keyStore, store()));
+            node.runWithin(limits);
             node.format();
             nodes.add(node);
         }
         for (MeasuredNode node : nodes) {
             node.start();
         }
+    }
+
+    /** Makes the node's cgroup if it needs one, and returns the words before its start command. */
+    private List<String> limits(int id) throws IOException {
+        if (plan.memoryMiB() == 0 && plan.disks() != ClusterPlan.Disks.VOLUMES) {
+            return List.of();
+        }
+        ControlGroup group = new ControlGroup();
+        groups.put(id, group);
+        workspace.beforeClose(group::remove);
+        List<String> words = new ArrayList<>(group.wrapper());
+        if (plan.memoryMiB() > 0) {
+            group.limitMemory(plan.memoryMiB());
+            words.addAll(product.heapOf(plan.heapMiB()));
+        }
+        return words;
+    }
+
+    /** After a turn that has killed all nodes, starts them without their data. */
+    public void startAnewIfKilled() throws Exception {
+        if (nodes.stream().anyMatch(MeasuredNode::isStarted)) {
+            return;
+        }
+        topics.clear();
+        for (MeasuredNode node : nodes) {
+            node.format();
+            node.syncFileSystem();
+            node.start();
+        }
+        awaitReady();
+    }
+
+    /** Each node's volume gets these limits. */
+    public void limitDisks(DiskLimits limits) throws IOException {
+        for (Map.Entry<Integer, ControlGroup> group : groups.entrySet()) {
+            group.getValue().limitDisk(diskOf(node(group.getKey())).deviceNumbers(), limits);
+        }
+    }
+
+    /** They have an effect only if the plan has them. */
+    public SlowSyncs slowSyncs() {
+        return new SlowSyncs(directory);
     }
 
     public void awaitReady() throws Exception {
@@ -230,6 +280,10 @@ public final class MeasuredCluster implements AutoCloseable {
 
     @Override
     public void close() {
+        if (!groups.isEmpty()) {
+            nodes.forEach(MeasuredNode::kill); // or their end with the group would count as a crash
+            groups.values().forEach(ControlGroup::remove);
+        }
         disks.values().forEach(LoopDisk::release);
         nodes.forEach(MeasuredNode::kill);
         s3.kill();

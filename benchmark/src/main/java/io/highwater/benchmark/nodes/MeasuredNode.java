@@ -2,12 +2,17 @@ package io.highwater.benchmark.nodes;
 
 import io.highwater.harness.ChildProcess;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.StandardSocketOptions;
 import java.net.URI;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -33,6 +38,9 @@ public final class MeasuredNode {
     private final Path log;
     private final int port;
 
+    /** The words before its start command that put it under the limits of its plan. */
+    private List<String> limits = List.of();
+
     /** Null while the node is not meant to run. */
     private @Nullable ChildProcess process;
 
@@ -51,6 +59,11 @@ public final class MeasuredNode {
         }
     }
 
+    /** From the next start on. */
+    void runWithin(List<String> wrapper) {
+        limits = List.copyOf(wrapper);
+    }
+
     /** Deletes the data of the stopped node, and formats its directory. */
     public void format() throws Exception {
         workspace.delete(data);
@@ -64,7 +77,10 @@ public final class MeasuredNode {
     /** Through a command that runs the node in its own place, as {@code env} does. */
     public synchronized void start(List<String> wrapper) throws IOException {
         Thread owner = Thread.currentThread();
-        process = workspace.start(withSettings(product.after(wrapper).start()), log);
+        List<String> words = new ArrayList<>(limits);
+        workspace.profiles().ifPresent(directory -> words.addAll(List.of("env", recordingOption(directory))));
+        words.addAll(wrapper);
+        process = workspace.start(withSettings(product.after(words).start()), log);
         process.onExit(() -> interruptIfCrashed(owner));
     }
 
@@ -88,7 +104,35 @@ public final class MeasuredNode {
     }
 
     public void kill() {
-        release().ifPresent(ChildProcess::kill);
+        release().ifPresent(running -> {
+            try {
+                saveRecording(running);
+            } finally {
+                running.kill();
+            }
+        });
+    }
+
+    /** The file is named like the log, and each start replaces it. */
+    private String recordingOption(Path directory) {
+        Path file = directory.resolve(log.getFileName().toString().replace(".log", "-" + port + ".jfr"));
+        return "JAVA_TOOL_OPTIONS=" + System.getenv().getOrDefault("JAVA_TOOL_OPTIONS", "")
+                + " -XX:StartFlightRecording=name=benchmark,settings=profile,filename=" + file;
+    }
+
+    /** A JVM that is killed does not write it by itself. A failure shows in the node's log. */
+    private void saveRecording(ChildProcess running) {
+        if (workspace.profiles().isEmpty() || workspace.isClosed() || !running.isRunning()) {
+            return;
+        }
+        try {
+            String pid = Long.toString(running.pid());
+            workspace
+                    .start(List.of(Workspace.javaTool("jcmd"), pid, "JFR.stop", "name=benchmark"), log)
+                    .awaitExitCode();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Sends SIGTERM, and waits for the end. */
@@ -122,6 +166,16 @@ public final class MeasuredNode {
     public void evict(Path file) throws Exception {
         workspace.run(List.of("sync", file.toString()), log);
         workspace.run(List.of("dd", "if=" + file, "iflag=nocache", "count=0", "status=none"), log);
+    }
+
+    /** Writes all of its file system to the disk. */
+    public void syncFileSystem() throws Exception {
+        run(List.of("sync", "--file-system", data.toString()));
+    }
+
+    /** Runs a command under this node's limits of memory and disk, and returns its seconds. */
+    public double timeWithinLimits(List<String> command) throws Exception {
+        return time(Stream.concat(limits.stream(), command.stream()).toList(), running -> {});
     }
 
     /** Runs a command, with its output in this node's log. Fails unless it exits with 0. */
@@ -195,6 +249,12 @@ public final class MeasuredNode {
         socket.setSoTimeout(Poll.MAX_SECONDS * 1000);
         socket.setTcpNoDelay(true);
         return socket;
+    }
+
+    /** It blocks without a limit of time. */
+    public SocketChannel openChannel() throws IOException {
+        return SocketChannel.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
+                .setOption(StandardSocketOptions.TCP_NODELAY, true);
     }
 
     /** Whether it is meant to run. */

@@ -57,6 +57,12 @@ public record Product(String name, List<String> format, List<String> start) {
         return isKafka() ? this : after(List.of("env", "HIGHWATER_HEAP=1g"));
     }
 
+    /** The words before its start command that set the max heap. */
+    List<String> heapOf(int mebibytes) {
+        String size = mebibytes + "m";
+        return List.of("env", isKafka() ? "_JAVA_OPTIONS=-Xms" + size + " -Xmx" + size : "HIGHWATER_HEAP=" + size);
+    }
+
     /** This product with more words before both commands. */
     Product after(List<String> words) {
         return new Product(

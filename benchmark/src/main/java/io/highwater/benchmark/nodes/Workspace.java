@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
@@ -24,12 +25,19 @@ public final class Workspace implements AutoCloseable {
 
     private final Path data;
     private final Path logs;
+    private final @Nullable Path profiles;
     private final List<ChildProcess> processes = new ArrayList<>();
     private final List<Runnable> beforeClose = new ArrayList<>();
     private boolean closed;
 
     /** Keeps the data in a new directory in {@code parent}. */
     public Workspace(Path parent, Path logs) throws IOException {
+        this(parent, logs, null);
+    }
+
+    /** @param profiles the directory for a flight recording of each node, if they are wanted */
+    public Workspace(Path parent, Path logs, @Nullable Path profiles) throws IOException {
+        this.profiles = profiles == null ? null : Files.createDirectories(profiles.toAbsolutePath());
         this.logs = Files.createDirectories(logs);
         data = Files.createTempDirectory(parent.toAbsolutePath(), "highwater-benchmark-");
     }
@@ -55,6 +63,10 @@ public final class Workspace implements AutoCloseable {
 
     public Path log(String name) {
         return logs.resolve(name + ".log");
+    }
+
+    Optional<Path> profiles() {
+        return Optional.ofNullable(profiles);
     }
 
     /** If it is closed already, the step runs at once. */

@@ -41,6 +41,11 @@ public record FigureRow(String scenario, String figure, String baseline, String 
                 .toList();
     }
 
+    /** This row of {@link #alone}, if it was the baseline that ran alone. */
+    public FigureRow asBaseline() {
+        return new FigureRow(scenario, figure, highwater, "", "");
+    }
+
     /** At least three significant digits. */
     public static String number(double value) {
         return String.format(Locale.ROOT, value >= 100 || value == 0 ? "%,.0f" : "%.3g", value);
