@@ -175,7 +175,8 @@ record BenchmarkOptions(
         return Stream.concat(
                         Stream.of("set", "profile").filter(given::has).map(name -> "--" + name + " is given"),
                         TUNING.stream()
-                                .filter(name -> !environment.getOrDefault(name, "").isBlank())
+                                .filter(name ->
+                                        !environment.getOrDefault(name, "").isBlank())
                                 .map(name -> name + " is set"))
                 .findFirst();
     }
@@ -198,7 +199,8 @@ record BenchmarkOptions(
     }
 
     private static List<String> settings(OptionSet given) {
-        List<String> settings = given.valuesOf("set").stream().map(Object::toString).toList();
+        List<String> settings =
+                given.valuesOf("set").stream().map(Object::toString).toList();
         for (String setting : settings) {
             if (setting.indexOf('=') < 1) {
                 throw new IllegalArgumentException("--set takes NAME=VALUE, not '" + setting + "'");

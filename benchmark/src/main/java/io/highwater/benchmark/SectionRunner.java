@@ -69,8 +69,7 @@ record SectionRunner(Workspace workspace, Product baseline, Product highwater, i
             try {
                 ours.start(section.name());
                 ours.awaitReady();
-                progress.print(
-                        section.name() + ": " + scenario.title() + " on " + product.name() + " alone");
+                progress.print(section.name() + ": " + scenario.title() + " on " + product.name() + " alone");
                 MeasuredLoad load = scenario.load().open(ours);
                 List<Turn> turns = scenario.alternation()
                         .alone(
@@ -118,8 +117,8 @@ record SectionRunner(Workspace workspace, Product baseline, Product highwater, i
                         port,
                         section.nodeSettings(),
                         section.disks(),
- section.controllers(),
- section.memoryMiB()));
+                        section.controllers(),
+                        section.memoryMiB()));
     }
 
     private static void verify(MeasuredCluster cluster, Scenario scenario, MeasuredLoad load) throws IOException {

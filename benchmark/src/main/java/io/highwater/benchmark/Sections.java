@@ -51,7 +51,11 @@ record Sections(double length, double size) {
     private static final int GROWTH_TURNS = 10;
 
     List<Section> all() {
-        return Stream.of(usual(), new DiskSections(length, size).all(), new BusyDiskSections(length, size).all(), new LargeSections(size).all())
+        return Stream.of(
+                        usual(),
+                        new DiskSections(length, size).all(),
+                        new BusyDiskSections(length, size).all(),
+                        new LargeSections(size).all())
                 .flatMap(List::stream)
                 .toList();
     }

@@ -91,6 +91,14 @@ class BenchmarkOptionsTest {
     }
 
     @Test
+    void aRunForTuningOnlyPrints() {
+        assertThat(parse("--set", "a=1", "--set", "b=", "tls").settings()).containsExactly("a=1", "b=");
+        assertThat(parse("--set", "a=1", "tls").whyPrintOnly()).contains("--set");
+        assertThat(parse("--profile", "recordings", "tls").whyPrintOnly()).contains("--profile");
+        assertThat(parse("--product", "highwater", "tls").whyPrintOnly()).contains("--product");
+    }
+
+    @Test
     void factorsShowInTheTableAndPathsDoNot() {
         BenchmarkOptions options = parse("--size", "2", "--data", "/mnt/disk", "growth");
         Section growth = options.sections().get(0);
@@ -112,6 +120,11 @@ class BenchmarkOptionsTest {
         "--layout mixed network, --layout takes combined or separate",
         "--product other network, --product takes kafka or highwater or mixed",
         "--results file tls, --results is only for the section network",
+        "--product mixed tls, --product mixed is only for the section network",
+        "--product kafka verify, verify runs only on Highwater",
+        "--product kafka distance, distance does not take --product",
+        "--set a=1 network/kill, network/kill does not take --set",
+        "--set a tls, --set takes NAME=VALUE",
         "--against src, has no bin/highwater"
     })
     void wrongUsageIsExplained(String line, String message) {

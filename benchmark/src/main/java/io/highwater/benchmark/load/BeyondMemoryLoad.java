@@ -35,8 +35,8 @@ public final class BeyondMemoryLoad implements MeasuredLoad {
 
     private static final int PARTITIONS = BulkWriteLoad.PARTITIONS;
     private static final int CONSUMERS = 4;
-    private static final int TAIL_PER_SECOND = 250;
-    private static final int TAIL_RECORD_BYTES = 32 << 10;
+    private static final int TAIL_PER_SECOND = 100;
+    private static final int TAIL_RECORD_BYTES = 64 << 10;
     private static final long SAMPLE_MS = 200;
 
     /** To save time, a volume has its limits only for this last part of the fill. */
@@ -113,7 +113,8 @@ public final class BeyondMemoryLoad implements MeasuredLoad {
             cluster.slowSyncs().delayBy(VOLUME_SYNC_MS);
         }
         long startNanos = System.nanoTime();
-        double written = history.write(mebibytes * (isOnVolumes ? LIMITED_SHARE : 1)).mebibytes();
+        double written =
+                history.write(mebibytes * (isOnVolumes ? LIMITED_SHARE : 1)).mebibytes();
         leader.syncFileSystem();
         return new Rate(written, (System.nanoTime() - startNanos) / 1e9);
     }
@@ -142,6 +143,8 @@ public final class BeyondMemoryLoad implements MeasuredLoad {
             double consumed = reads.mebibytes();
             double diskMiB = (double) (ProcFiles.diskReadBytes(leader.pid()) - diskBytesBefore) / BulkWriter.MIB;
             Stopwatch.Cost cost = watch.stop();
+            reads.stop();
+            liftLimits(); // or a node that is far behind would take minutes
             Histogram delays = tail.finish();
             reads.finish();
             MeasuredLoad.expect("records in " + topic.name(), history.sent() + writer.sent(), topic.records());
@@ -179,13 +182,16 @@ public final class BeyondMemoryLoad implements MeasuredLoad {
         return bytes / BulkWriter.MIB;
     }
 
-    /** Neither the follower nor the kernel's write-back may go on during the other cluster's turn. */
-    private void end() throws Exception {
-        cluster.clients().closeAll();
+    private void liftLimits() throws Exception {
         if (isOnVolumes) {
             cluster.limitDisks(DiskLimits.NONE);
             cluster.slowSyncs().speedUp();
         }
+    }
+
+    /** Neither the follower nor the kernel's write-back may go on during the other cluster's turn. */
+    private void end() throws Exception {
+        cluster.clients().closeAll();
         for (MeasuredNode node : List.of(follower, leader)) {
             node.kill();
             node.syncFileSystem();

@@ -54,6 +54,10 @@ final class BulkReads implements AutoCloseable {
         return (double) bytes.sum() / BulkWriter.MIB;
     }
 
+    void stop() {
+        clients.stop();
+    }
+
     void finish() throws Exception {
         clients.finish();
     }

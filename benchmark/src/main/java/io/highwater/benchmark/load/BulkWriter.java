@@ -54,8 +54,8 @@ final class BulkWriter {
         byte[] value = new byte[recordBytes];
         new Random(0).nextBytes(value);
         var records = MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(System.currentTimeMillis(), value));
-        var topic =
-                new ProduceRequestData.TopicProduceData().setName(partitions.get(0).topic());
+        var topic = new ProduceRequestData.TopicProduceData()
+                .setName(partitions.get(0).topic());
         for (TopicPartition partition : partitions) {
             topic.partitionData()
                     .add(new ProduceRequestData.PartitionProduceData()

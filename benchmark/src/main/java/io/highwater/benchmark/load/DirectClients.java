@@ -43,9 +43,14 @@ final class DirectClients implements AutoCloseable {
         }
     }
 
+    /** No further step begins. */
+    void stop() {
+        isFinishing = true;
+    }
+
     /** Waits only for the steps that have begun. */
     void finish() throws Exception {
-        isFinishing = true;
+        stop();
         await(Poll.MAX_SECONDS);
     }
 

@@ -37,7 +37,8 @@ final class DirectConnection implements AutoCloseable {
         while (bytes.hasRemaining()) {
             channel.write(bytes);
         }
-        AbstractResponse response = AbstractResponse.parseResponse(read(read(Integer.BYTES).getInt()), request.header());
+        AbstractResponse response =
+                AbstractResponse.parseResponse(read(read(Integer.BYTES).getInt()), request.header());
         Map<Errors, Integer> errors = response.errorCounts();
         if (!Set.of(Errors.NONE).containsAll(errors.keySet())) {
             throw new IOException(request.header().apiKey() + " failed: " + errors);

@@ -51,7 +51,8 @@ public final class SlowCatchUpLoad implements MeasuredLoad {
         double diskMiB = (double) (ProcFiles.diskReadBytes(node.pid()) - diskBytesBefore) / BulkWriter.MIB;
         cluster.limitDisks(DiskLimits.NONE);
         if (diskMiB < 0.9 * done.mebibytes()) {
-            throw new IOException("only " + (int) diskMiB + " of " + (int) done.mebibytes() + " MiB came from the disk");
+            throw new IOException(
+                    "only " + (int) diskMiB + " of " + (int) done.mebibytes() + " MiB came from the disk");
         }
         cluster.clear();
         node.syncFileSystem();

@@ -48,7 +48,10 @@ final class TailReads implements AutoCloseable {
         var consumer = cluster.clients().consumer(Map.of("group.id", topic.name()));
         consumer.subscribe(List.of(topic.name()));
         Poll.until("the group to get its partitions", () -> {
-            MeasuredLoad.expect("records behind the end", 0, consumer.poll(Duration.ofMillis(20)).count());
+            MeasuredLoad.expect(
+                    "records behind the end",
+                    0,
+                    consumer.poll(Duration.ofMillis(20)).count());
             return !consumer.assignment().isEmpty();
         });
         topic.partitions().forEach(consumer::position);

@@ -134,11 +134,12 @@ public record ClusterPlan(
         settings.put("process.roles", isController ? "broker,controller" : "broker");
         settings.put("node.id", id);
         settings.put("log.dirs", data);
-        settings.put("controller.quorum.voters", firstNodes(controllers, node -> node + "@" + HOST + ":" + (port(node) + 1)));
+        settings.put(
+                "controller.quorum.voters",
+                firstNodes(controllers, node -> node + "@" + HOST + ":" + (port(node) + 1)));
         settings.put("controller.listener.names", "CONTROLLER");
         settings.put("inter.broker.listener.name", "CLIENTS");
-        settings.put(
-                "listeners", "CLIENTS://" + HOST + ":" + port(id) + controllerListener);
+        settings.put("listeners", "CLIENTS://" + HOST + ":" + port(id) + controllerListener);
         settings.put(
                 "listener.security.protocol.map",
                 "CONTROLLER:PLAINTEXT,CLIENTS:" + (listeners == Listeners.TLS ? "SSL" : "PLAINTEXT"));

@@ -87,8 +87,7 @@ public final class ControlGroup {
         String write = bytes(limits.writeMiB());
         String operations = Integer.toString(limits.operations());
         if (!isVersion1(root)) {
-            String rule =
-                    device + " rbps=" + read + " wbps=" + write + " riops=" + operations + " wiops=" + operations;
+            String rule = device + " rbps=" + read + " wbps=" + write + " riops=" + operations + " wiops=" + operations;
             Files.writeString(directory.resolve("io.max"), rule.replace("=0", "=max"));
             return;
         }

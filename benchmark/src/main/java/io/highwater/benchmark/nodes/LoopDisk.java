@@ -14,6 +14,9 @@ public record LoopDisk(Disk disk) {
     /** Its file is sparse. */
     private static final int VOLUME_GIBIBYTES = 64;
 
+    /** Linux's usual value. A loop device may get twenty times as much, which no small page cache holds. */
+    private static final int READ_AHEAD_KIB = 128;
+
     /** The file system then writes nothing by itself. */
     private static final String OPTIONS = "-E lazy_itable_init=0,lazy_journal_init=0";
 
@@ -31,6 +34,7 @@ public record LoopDisk(Disk disk) {
     static LoopDisk mountVolume(Workspace workspace, Path path) throws IOException {
         LoopDisk disk = new LoopDisk(Disk.uncached(path, VOLUME_GIBIBYTES, OPTIONS + " -T largefile"));
         workspace.beforeClose(disk::release);
+        Files.writeString(disk.deviceFile("queue/read_ahead_kb"), Integer.toString(READ_AHEAD_KIB));
         return disk;
     }
 
@@ -54,18 +58,18 @@ public record LoopDisk(Disk disk) {
 
     /** The writes that its device has completed so far. */
     public long writes() throws IOException {
-        return Long.parseLong(deviceFile("stat").split(" +", -1)[WRITES]);
+        return Long.parseLong(Files.readString(deviceFile("stat")).trim().split(" +", -1)[WRITES]);
     }
 
     /** The major and the minor number, with a colon between them. */
     String deviceNumbers() throws IOException {
-        return deviceFile("dev");
+        return Files.readString(deviceFile("dev")).trim();
     }
 
-    private String deviceFile(String name) throws IOException {
+    private Path deviceFile(String name) throws IOException {
         String device =
                 Path.of(Files.getFileStore(disk.path()).name()).getFileName().toString();
-        return Files.readString(Path.of("/sys/block", device, name)).trim();
+        return Path.of("/sys/block", device, name);
     }
 
     public void freeze() {
