@@ -1,10 +1,10 @@
 package io.highwater.broker.api;
 
+import io.highwater.broker.disk.ReadSequence;
+import io.highwater.broker.disk.DirectoryDisk;
 import io.highwater.broker.disk.DiskWorkers;
 import io.vertx.core.Future;
-import java.io.IOException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 
 /**
  * Runs the reads that may have to look at many aborted transactions: all that ended while one of the fetched records'
@@ -25,20 +25,35 @@ public final class AbortSearches {
         this.disk = disk;
     }
 
-    /** Reads the partitions of a fetch. */
-    @FunctionalInterface
-    public interface Read {
-        /** Leaves the remaining partitions to the next fetch once {@code isLate} is true. */
-        void run(BooleanSupplier isLate) throws IOException;
+    /** For one read of the partitions of a fetch. */
+    public Search begin(ApiRequest request) {
+        return new Search(request);
     }
 
-    /** Fails without reading if the client has gone before its turn. */
-    public Future<Void> run(ApiRequest request, Read read) {
-        return queue.search(
-                request,
-                () -> disk.run(() -> {
-                    long startNanos = System.nanoTime();
-                    read.run(() -> System.nanoTime() - startNanos > MAX_NANOS);
-                }));
+    /** Its work fails without reading if the client has gone before its turn. One thread at a time. */
+    public final class Search implements ReadSequence.Workers {
+        private final ApiRequest request;
+        private boolean hasBegun;
+        private long startNanos;
+
+        private Search(ApiRequest request) {
+            this.request = request;
+        }
+
+        @Override
+        public Future<?> run(DirectoryDisk directory, Runnable work) {
+            return queue.search(request, directory, () -> disk.read(directory, () -> {
+                if (!hasBegun) {
+                    hasBegun = true;
+                    startNanos = System.nanoTime();
+                }
+                work.run();
+            }));
+        }
+
+        /** Whether the remaining partitions are left to the next fetch. */
+        public boolean isLate() {
+            return hasBegun && System.nanoTime() - startNanos > MAX_NANOS;
+        }
     }
 }

@@ -1,5 +1,9 @@
 package io.highwater.broker.api;
 
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.Optional;
+import java.util.Map;
+import io.highwater.broker.disk.DirectoryDisk;
 import io.highwater.broker.limits.memory.HeapBound;
 import io.highwater.broker.limits.memory.MemoryBudget;
 import io.highwater.broker.limits.memory.MemoryPool;
@@ -42,7 +46,7 @@ public final class LongWork implements AutoCloseable {
     /** Work that waits for a disk, a coordinator or another node gives up its place after this time. */
     private static final long MAX_AWAITED_MS = 250;
 
-    /** Searches run on the disk workers, and must leave some of them for flushes and replication. */
+    /** Of one log directory. They run on its readers, and must leave some of them for fetches. */
     public static final int SEARCHES = 4;
 
     /** A search that takes longer waits for a disk that hangs, and gives up its place. */
@@ -54,7 +58,7 @@ public final class LongWork implements AutoCloseable {
     private final long maxResponseBytes;
     private final LongFunction<Executor> after;
     private final TurnQueue queue = new TurnQueue(WORKERS, MemoryBudget.NEXT_TICK);
-    private final TurnQueue searches = new TurnQueue(SEARCHES, MemoryBudget.NEXT_TICK);
+    private final Map<Optional<DirectoryDisk>, TurnQueue> searches = new ConcurrentHashMap<>();
 
     /** The queues limit their number. */
     private final ExecutorService workers = Executors.newCachedThreadPool(workerThreads());
@@ -147,10 +151,16 @@ public final class LongWork implements AutoCloseable {
         return result.future();
     }
 
-    /** Begins a search that other threads do, and keeps its place meanwhile. Fails without it if the client has gone. */
-    public <T> Future<T> search(ApiRequest request, Supplier<Future<T>> search) {
+    /**
+     * Begins a search that other threads do, and keeps its place meanwhile. Fails without it if the client has gone.
+     *
+     * @param disk that it may wait for, if any; each has places of its own
+     */
+    public <T> Future<T> search(ApiRequest request, @Nullable DirectoryDisk disk, Supplier<Future<T>> search) {
+        TurnQueue places = searches.computeIfAbsent(
+                Optional.ofNullable(disk), absent -> new TurnQueue(SEARCHES, MemoryBudget.NEXT_TICK));
         Promise<T> result = Promise.promise();
-        ask(searches, lineOf(request.client().owner(), request.api().id), () -> true, turn -> {
+        ask(places, lineOf(request.client().owner(), request.api().id), () -> true, turn -> {
             Future<T> searching = request.client().closed().isComplete()
                     ? Future.failedFuture(new UnanswerableException(Errors.NETWORK_EXCEPTION, "its client has gone"))
                     : call(search);
@@ -181,7 +191,7 @@ public final class LongWork implements AutoCloseable {
 
     /** The requests that wait for their turn. */
     public int waiting() {
-        return queue.waiting() + searches.waiting();
+        return queue.waiting() + searches.values().stream().mapToInt(TurnQueue::waiting).sum();
     }
 
     /** Stops. Does not wait for work that has begun. */

@@ -1,5 +1,10 @@
 package io.highwater.broker.disk;
 
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.Map;
 import io.highwater.broker.thread.FatalErrors;
 import io.highwater.broker.thread.Threads;
 import io.vertx.core.Future;
@@ -18,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Threads for work that may block. Appends and syncs have threads of their own, so that they do not wait behind
- * other work. If more than {@link #MAX_WAITING} tasks wait, new ones
+ * Threads for work that may block. Each log directory has threads of its own for each {@link Lane}, and for syncs, so
+ * that a disk that hangs holds up no other. If more than {@link #MAX_WAITING} tasks wait for the same threads, new ones
  * fail. Any thread may submit. Not final, so that a simulation can do the work in its own thread.
  */
 public class DiskWorkers implements AutoCloseable {
@@ -37,7 +42,11 @@ public class DiskWorkers implements AutoCloseable {
     private static final long IDLE_SECONDS = 10;
 
     private final ScheduledThreadPoolExecutor executor;
-    private final ThreadPoolExecutor appenders;
+
+    /** Made at their first use. Changed under the lock of this map, like {@link #closedLanes}. */
+    private final Map<LaneOfDirectory, ThreadPoolExecutor> lanes = new ConcurrentHashMap<>();
+
+    private final Set<Lane> closedLanes = EnumSet.noneOf(Lane.class);
 
     /** Has no queue. The {@link SyncQueue} of each log directory limits its threads. */
     private final ThreadPoolExecutor syncers = new ThreadPoolExecutor(
@@ -51,7 +60,26 @@ public class DiskWorkers implements AutoCloseable {
     private final AtomicLong filesToDelete = new AtomicLong();
     private final long maxFilesToDelete;
 
-    /** Starts {@code threads} workers. */
+    /** The kinds of work on one log directory that do not wait for each other. */
+    public enum Lane {
+        /** Reads for requests. */
+        READ("highwater-read"),
+        /** Appends that need new files, or pages from the disk. */
+        APPEND("highwater-append"),
+        /** The tasks of logs, such as flushes, truncations and retention. */
+        LOG("highwater-log");
+
+        @SuppressWarnings("ImmutableEnumChecker") // it only counts its threads
+        private final ThreadFactory threads;
+
+        Lane(String threadName) {
+            threads = Threads.numbered(threadName);
+        }
+    }
+
+    private record LaneOfDirectory(Lane lane, DirectoryDisk disk) {}
+
+    /** Starts {@code threads} workers, and up to as many for each lane of each log directory when they are needed. */
     public DiskWorkers(int threads) {
         this(threads, Long.MAX_VALUE);
     }
@@ -62,20 +90,15 @@ public class DiskWorkers implements AutoCloseable {
         executor = new ScheduledThreadPoolExecutor(threads, Threads.numbered("highwater-disk"));
         executor.setRemoveOnCancelPolicy(true);
         executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-        appenders = new ThreadPoolExecutor(
-                threads,
-                threads,
-                IDLE_SECONDS,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(),
-                Threads.numbered("highwater-append"));
-        appenders.allowCoreThreadTimeOut(true);
     }
 
     /** Changes the number of workers. Surplus ones end when they are idle. */
     public void resize(int threads) {
         // A smaller size interrupts only idle threads, so no file is closed by it.
-        executor.setCorePoolSize(threads);
+        synchronized (lanes) {
+            executor.setCorePoolSize(threads);
+            lanes.values().forEach(lane -> lane.setCorePoolSize(threads));
+        }
     }
 
     /** Work that may wait for a disk. */
@@ -93,9 +116,37 @@ public class DiskWorkers implements AutoCloseable {
         return submitTo(executor, work);
     }
 
-    /** As {@link #submit}, for an append that needs new files. */
-    public <T> Future<T> append(Callable<T> work) {
-        return submitTo(appenders, work);
+    /** As {@link #submit(Callable)}, for work that may wait for the disk of one log directory. */
+    public <T> Future<T> submit(Lane lane, DirectoryDisk disk, Callable<T> work) {
+        LaneOfDirectory key = new LaneOfDirectory(lane, disk);
+        ThreadPoolExecutor threads = lanes.get(key);
+        if (threads == null) {
+            synchronized (lanes) {
+                if (closedLanes.contains(lane)) {
+                    return Future.failedFuture(new RejectedExecutionException("the disk workers are closed"));
+                }
+                threads = lanes.computeIfAbsent(key, absent -> newLane(lane));
+            }
+        }
+        return submitTo(threads, work);
+    }
+
+    /** Runs a read on the readers of a log directory; these are the {@link ReadSequence.Workers} of a fetch. */
+    public final Future<?> read(DirectoryDisk disk, Runnable work) {
+        return submit(Lane.READ, disk, Executors.callable(work));
+    }
+
+    /** Its queue is never full, so it has no more threads than its core size. */
+    private ThreadPoolExecutor newLane(Lane lane) {
+        ThreadPoolExecutor threads = new ThreadPoolExecutor(
+                executor.getCorePoolSize(),
+                Integer.MAX_VALUE,
+                IDLE_SECONDS,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(),
+                lane.threads);
+        threads.allowCoreThreadTimeOut(true);
+        return threads;
     }
 
     /** As {@link #run}, but at once. Only for a {@link SyncQueue}. */
@@ -175,15 +226,29 @@ public class DiskWorkers implements AutoCloseable {
 
     /** The number of waiting tasks, including scheduled ones. */
     public int waiting() {
-        return executor.getQueue().size();
+        return executor.getQueue().size()
+                + lanes.values().stream().mapToInt(lane -> lane.getQueue().size()).sum();
     }
 
     /** Accepts no more work, finishes submitted work and cancels scheduled work. Blocks. */
     @Override
     public void close() {
-        stop(appenders);
+        stop(Lane.READ);
+        stop(Lane.APPEND);
         stop(syncers);
         stop(executor);
+        stop(Lane.LOG);
+    }
+
+    private void stop(Lane lane) {
+        synchronized (lanes) {
+            closedLanes.add(lane);
+        }
+        lanes.forEach((key, threads) -> {
+            if (key.lane == lane) {
+                stop(threads);
+            }
+        });
     }
 
     private static void stop(ThreadPoolExecutor executor) {

@@ -8,9 +8,10 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
-/** Runs tasks in order on the disk workers, and occupies one of them at most. Any thread. */
+/** Runs tasks in order on the workers of a log directory, and occupies one of them at most. Any thread. */
 public final class SerialTasks {
     private final DiskWorkers disk;
+    private final DirectoryDisk directory;
 
     /** The first one runs, or waits for a worker. Guarded by itself. */
     private final Deque<Waiting<?>> queue = new ArrayDeque<>(1);
@@ -18,8 +19,9 @@ public final class SerialTasks {
     private record Waiting<T>(Callable<T> work, Promise<T> result) {}
 
     /** No tasks yet. */
-    public SerialTasks(DiskWorkers disk) {
+    public SerialTasks(DiskWorkers disk, DirectoryDisk directory) {
         this.disk = disk;
+        this.directory = directory;
     }
 
     /** As {@link DiskWorkers#submit}, with the same limit, but after all earlier tasks. */
@@ -51,7 +53,7 @@ public final class SerialTasks {
     }
 
     private <T> Future<T> start(Waiting<T> task) {
-        return disk.submit(task.work).andThen(task.result);
+        return disk.submit(DiskWorkers.Lane.LOG, directory, task.work).andThen(task.result);
     }
 
     private @Nullable Waiting<?> takeNext() {

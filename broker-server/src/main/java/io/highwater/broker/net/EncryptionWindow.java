@@ -1,5 +1,8 @@
 package io.highwater.broker.net;
 
+import io.highwater.wire.frame.LeasedRecords;
+import java.util.concurrent.CompletionStage;
+import java.io.IOException;
 import io.highwater.broker.metrics.watch.ThreadActivity;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelDuplexHandler;
@@ -15,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Passes responses on to TLS in portions, the next one when the socket has taken the last. Otherwise a response of 50 MB
  * would be encrypted as a whole: it would fill the memory if the client reads slowly, and take the event loop for long.
+ * Encryption reads mapped records, so those that have left the memory meanwhile are first loaded again by a worker.
  * What waits here counts as unsent. Used on the event loop of the connection.
  */
 final class EncryptionWindow extends ChannelDuplexHandler {
@@ -25,6 +29,10 @@ final class EncryptionWindow extends ChannelDuplexHandler {
 
     private @Nullable PendingWriteQueue waiting;
     private boolean isFull;
+
+    /** Whether the next bytes have just been loaded. They are not asked for again, so that each load brings progress. */
+    private boolean isReloaded;
+
     private int portionBytes = MAX_PORTION_BYTES;
     private long portions;
 
@@ -78,7 +86,12 @@ final class EncryptionWindow extends ChannelDuplexHandler {
         int room = portionBytes;
         while (!isFull && queue().current() instanceof ByteBuf next) {
             int sizeBytes = next.writerIndex() - next.readerIndex();
-            if (sizeBytes < room) {
+            CompletionStage<?> reload = isReloaded ? null : LeasedRecords.reload(next, Math.min(sizeBytes, room));
+            isReloaded = false;
+            if (reload != null) {
+                isFull = true;
+                var unused = reload.whenCompleteAsync((loaded, failure) -> onReloaded(ctx, failure), ctx.executor());
+            } else if (sizeBytes < room) {
                 room -= sizeBytes;
                 ChannelFuture unused = next.isReadOnly()
                         ? ctx.write(next.retainedSlice(), queue().remove())
@@ -92,6 +105,16 @@ final class EncryptionWindow extends ChannelDuplexHandler {
                 }
             }
         }
+    }
+
+    private void onReloaded(ChannelHandlerContext ctx, @Nullable Throwable failure) {
+        if (failure != null) {
+            ctx.fireExceptionCaught(new IOException("the records of a response cannot be read again", failure));
+            return;
+        }
+        isFull = false;
+        isReloaded = true;
+        passOn(ctx);
     }
 
     private void onRoom(ChannelHandlerContext ctx) {

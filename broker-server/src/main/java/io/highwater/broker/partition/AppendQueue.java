@@ -1,5 +1,7 @@
 package io.highwater.broker.partition;
 
+import io.highwater.broker.disk.DiskWorkers.Lane;
+import io.highwater.broker.disk.DirectoryDisk;
 import io.highwater.broker.disk.DiskWorkers;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -9,15 +11,17 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The appends of one leader that wait for new files. They run in order, and occupy one disk worker at most. A connection
+ * The appends of one leader that wait for the disk. They run in order, and occupy one disk worker at most. A connection
  * has those of one request at most. Any thread.
  */
 final class AppendQueue {
     private final DiskWorkers disk;
+    private final DirectoryDisk directory;
     private final AtomicReference<Future<?>> last = new AtomicReference<>(Future.succeededFuture());
 
-    AppendQueue(DiskWorkers disk) {
+    AppendQueue(DiskWorkers disk, DirectoryDisk directory) {
         this.disk = disk;
+        this.directory = directory;
     }
 
     boolean isEmpty() {
@@ -29,7 +33,7 @@ final class AppendQueue {
         Promise<Void> released = Promise.promise();
         Promise<AppendOutcome> answer = Promise.promise();
         last.getAndSet(released.future())
-                .onComplete(before -> disk.append(append).onComplete(ran -> {
+                .onComplete(before -> disk.submit(Lane.APPEND, directory, append).onComplete(ran -> {
                     if (ran.succeeded()) {
                         ran.result().onComplete(answer);
                     } else {

@@ -1,5 +1,6 @@
 package io.highwater.broker.partition;
 
+import java.util.concurrent.Executors;
 import io.highwater.broker.time.Deadlines;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -149,6 +150,7 @@ public final class DelayedFetch extends Deadlines.Deadline {
         private final Isolation isolation;
         private final int maxBytes;
         private final long knownHighWatermark;
+        private final AtomicBoolean awaitsReader = new AtomicBoolean();
         private volatile int countedBytes;
 
         @Nullable
@@ -184,10 +186,23 @@ public final class DelayedFetch extends Deadlines.Deadline {
         }
 
         void check() {
+            check(false);
+        }
+
+        private void check(boolean mayWait) {
             if (!done.get()) {
-                measure();
+                int bytes = partition.reads().availableBytes(fetchOffset, isolation, maxBytes, minBytes <= 1, mayWait);
+                count(bytes == PartitionReads.COLD ? 1 : bytes);
+                if (bytes == PartitionReads.COLD && !awaitsReader.getAndSet(true)) {
+                    partition.onReader(Executors.callable(this::checkCold)).onFailure(refused -> wake());
+                }
                 answerIfEnough(this);
             }
+        }
+
+        private void checkCold() {
+            awaitsReader.set(false);
+            check(true);
         }
 
         void wake() {
@@ -195,8 +210,7 @@ public final class DelayedFetch extends Deadlines.Deadline {
         }
 
         /** The count never falls, because of two threads the one with the older measurement may store it last. */
-        private void measure() {
-            int bytes = partition.reads().availableBytes(fetchOffset, isolation, maxBytes, minBytes <= 1);
+        private void count(int bytes) {
             if (bytes > countedBytes) {
                 synchronized (this) {
                     int more = Math.max(0, bytes - countedBytes);

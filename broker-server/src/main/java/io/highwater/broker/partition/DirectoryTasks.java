@@ -40,7 +40,7 @@ public final class DirectoryTasks implements BackgroundTasks {
     /** For a log that is about to be opened. */
     public DirectoryTasks(DiskWorkers disk, ReplicaDirectory directory) {
         this.disk = disk;
-        this.queue = new SerialTasks(disk);
+        this.queue = new SerialTasks(disk, directory.disk());
         this.directory = directory;
         this.newBytes = directory.disk().writeBack().add(this::writeBack);
     }

@@ -1,5 +1,6 @@
 package io.highwater.broker.partition;
 
+import io.highwater.broker.disk.DiskWorkers.Lane;
 import io.highwater.replication.EpochEnd;
 import io.highwater.replication.FetchPosition;
 import io.highwater.replication.FollowerAction;
@@ -216,7 +217,7 @@ public final class FollowerSide {
         Response kept = response.copy();
         Future<Handled> later = worker.mustBorrow
                 ? tasks.submit(() -> appendToBorrowedLog(kept), NOT_USED)
-                : services.disk().append(() -> shared.preparation().attempt(() -> attempt(kept)));
+                : services.disk().submit(Lane.APPEND, tasks.directory().disk(), () -> shared.preparation().attempt(() -> attempt(kept)));
         return later.compose(result -> conclude(kept, result), this::diskFailed);
     }
 

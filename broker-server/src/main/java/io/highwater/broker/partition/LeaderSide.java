@@ -60,7 +60,7 @@ public final class LeaderSide {
         this.state = state;
         this.services = services;
         this.tasks = tasks;
-        this.queue = new AppendQueue(services.disk());
+        this.queue = new AppendQueue(services.disk(), tasks.directory().disk());
         this.maintenance = maintenance;
         this.traffic =
                 services.metrics().traffic().topic(shared.topicPartition().topic());

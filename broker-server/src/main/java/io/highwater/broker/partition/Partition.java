@@ -1,5 +1,8 @@
 package io.highwater.broker.partition;
 
+import java.util.concurrent.Callable;
+import io.vertx.core.Future;
+import io.highwater.broker.disk.DiskWorkers.Lane;
 import io.highwater.broker.disk.DirectoryDisk;
 import io.highwater.broker.inspection.ReplicaState;
 import io.highwater.broker.metrics.TopicTraffic;
@@ -72,6 +75,16 @@ public final class Partition {
         return reads;
     }
 
+    /** The disk of its log directory. */
+    public DirectoryDisk disk() {
+        return disk;
+    }
+
+    /** Runs a read that may wait for that disk on one of its readers. */
+    public <T> Future<T> onReader(Callable<T> read) {
+        return services.disk().submit(Lane.READ, disk, read);
+    }
+
     /** Writes, and what the leader knows of its followers. */
     public LeaderSide leaderSide() {
         return leaderSide;
@@ -104,8 +117,8 @@ public final class Partition {
     }
 
     /**
-     * What there is for a reader, which then owes {@link FetchOutcome#slice()} a release. Touches no cold memory on
-     * purpose: ask {@link io.highwater.storage.segment.LogSlice#hot()} before the bytes are used on an event loop. A
+     * What there is for a reader, which then owes {@link FetchOutcome#slice()} a release. Waits for the disk if the
+     * offset {@link PartitionReads#isCold}. A
      * follower's fetch also shows the leader how far the follower is.
      */
     public FetchOutcome fetch(FetchSpec spec) {

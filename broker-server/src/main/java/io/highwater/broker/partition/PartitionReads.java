@@ -33,6 +33,9 @@ public final class PartitionReads {
     /** More than any fetch asks for, so that a waiting one reads again. */
     private static final int PLENTY = Integer.MAX_VALUE;
 
+    /** There are some bytes, but counting them may wait for the disk. */
+    static final int COLD = -1;
+
     private static final int MAX_TAIL_BATCHES = 64;
     private static final LogSlice NOTHING = LogSlice.empty(-1, -1, -1);
 
@@ -192,8 +195,10 @@ public final class PartitionReads {
 
     /**
      * How many bytes a fetch would get; with {@code any}, 1 means any number. A large number if it would get an error.
+     *
+     * @param mayWait whether this thread may wait for the disk; if not, the result may be {@link #COLD}
      */
-    int availableBytes(long fetchOffset, Isolation isolation, int maxBytes, boolean any) {
+    int availableBytes(long fetchOffset, Isolation isolation, int maxBytes, boolean any, boolean mayWait) {
         long bound = bound(isolation);
         if (state.gone() != Errors.NONE) {
             return PLENTY;
@@ -207,8 +212,8 @@ public final class PartitionReads {
         if (any) {
             return 1;
         }
-        if (!log.isOpenAt(fetchOffset)) {
-            return PLENTY; // a disk worker has to look
+        if (!mayWait && !log.isHot(fetchOffset)) {
+            return COLD;
         }
         try {
             LogSlice slice = log.read(fetchOffset, maxBytes, bound, true);

@@ -1,5 +1,6 @@
 package io.highwater.broker.replicas;
 
+import io.highwater.storage.segment.PageCacheClock;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.LiveConfig;
 import io.highwater.broker.disk.DirectoryDisk;
@@ -124,7 +125,7 @@ public final class Partitions implements ImageListener, AutoCloseable {
                 new ReplicaDescriptions(services.nodeId(), applied, placement, settings, recovery.brokerEpoch()),
                 settings,
                 new ReplicaWork(services.disk(), applier),
-                new OpenSegments(OpenSegmentLimit.of(config.current())),
+                new OpenSegments(OpenSegmentLimit.of(config.current()), new PageCacheClock(services.clock()::nanos)),
                 services,
                 new Recoveries(host, services, recovery, config, applier));
         services.metrics().disk().watchSegments(shared.openSegments()::count, shared.openSegments()::evictions);

@@ -97,9 +97,9 @@ class LongWorkTest {
     @Test
     void aSearchThatHangsGivesUpItsPlace() {
         for (int i = 0; i < LongWork.SEARCHES; i++) {
-            answers.search(request("hangs"), () -> Promise.promise().future());
+            answers.search(request("hangs"), null, () -> Promise.promise().future());
         }
-        Future<String> other = answers.search(request("other"), () -> Future.succeededFuture("found"));
+        Future<String> other = answers.search(request("other"), null, () -> Future.succeededFuture("found"));
         await().until(() -> timeouts.size() == LongWork.SEARCHES);
         await().until(answers.make(request("no search"), HeartbeatResponseData::new)::succeeded);
         assertThat(other.isComplete()).isFalse();

@@ -2,6 +2,9 @@ package io.highwater.broker.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.concurrent.Executors;
+import io.highwater.broker.time.Clock;
+import java.nio.file.Path;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -11,17 +14,19 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class SerialTasksTest {
+    private final DirectoryDisk directory = new DirectoryDisk(Path.of("data"), () -> 1, Clock.SYSTEM);
+
     @Test
     void tasksBehindASlowOneLeaveTheOtherWorkersFreeAndKeepTheirOrder() throws Exception {
         CountDownLatch slowDisk = new CountDownLatch(1);
         List<Integer> order = new CopyOnWriteArrayList<>();
         try (DiskWorkers disk = new DiskWorkers(2)) {
-            SerialTasks tasks = new SerialTasks(disk);
+            SerialTasks tasks = new SerialTasks(disk, directory);
             List<Future<Boolean>> all = IntStream.range(0, 4)
                     .mapToObj(i -> tasks.submit(() -> slowDisk.await(60, TimeUnit.SECONDS) && order.add(i)))
                     .toList();
 
-            disk.run(slowDisk::countDown).await(30, TimeUnit.SECONDS);
+            disk.submit(DiskWorkers.Lane.LOG, directory, Executors.callable(slowDisk::countDown)).await(30, TimeUnit.SECONDS);
 
             Future.all(all).await(30, TimeUnit.SECONDS);
             assertThat(order).containsExactly(0, 1, 2, 3);
@@ -31,7 +36,7 @@ class SerialTasksTest {
     @Test
     void closedWorkersFailEachTask() {
         DiskWorkers disk = new DiskWorkers(1);
-        SerialTasks tasks = new SerialTasks(disk);
+        SerialTasks tasks = new SerialTasks(disk, directory);
 
         disk.close();
 

@@ -2,6 +2,7 @@ package io.highwater.broker.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.broker.disk.DiskWorkers.Lane;
 import io.highwater.replication.EpochEnd;
 import io.highwater.replication.FetchPosition;
 import io.highwater.replication.LeaderAnswer;
@@ -212,7 +213,7 @@ class FollowerSideTest {
         Partition partition = follower(Map.of("internal.segment.bytes", "100"));
         bring(partition, records(1, "a"), 0, 0);
         CompletableFuture<Void> go = new CompletableFuture<>();
-        room.disk.append(go::join);
+        room.disk.submit(Lane.APPEND, room.disk(), go::join);
         MemoryRecords response = records(1, 1, "b");
 
         Future<FetcherAction> outcome = partition

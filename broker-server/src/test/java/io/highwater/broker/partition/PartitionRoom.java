@@ -1,5 +1,6 @@
 package io.highwater.broker.partition;
 
+import io.highwater.storage.segment.PageCacheClock;
 import io.highwater.broker.disk.DirectoryDisk;
 import io.highwater.broker.disk.DiskFull;
 import io.highwater.broker.disk.DiskWorkers;
@@ -129,7 +130,7 @@ public final class PartitionRoom implements AutoCloseable, ControllerRequests, P
                             Integer.MAX_VALUE,
                             true,
                             86_400_000,
-                            new OpenSegments(8),
+                            new OpenSegments(8, new PageCacheClock(clock::nanos)),
                             LogOpenOptions.RecoveryProgress.NONE,
                             LogOpenOptions.Aside.NONE),
                     tasks,
@@ -160,14 +161,10 @@ public final class PartitionRoom implements AutoCloseable, ControllerRequests, P
     /** What a consumer reads from {@code offset} on. */
     List<String> read(Partition partition, long offset) {
         FetchOutcome outcome = partition.fetch(consumer(offset, 1 << 20, Isolation.HIGH_WATERMARK));
-        try {
-            ByteBuffer view = outcome.slice().view();
-            ByteBuffer copy = ByteBuffer.allocate(view.remaining()).put(view).flip();
-            outcome.slice().release();
-            return Batches.values(copy);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        ByteBuffer view = outcome.slice().view();
+        ByteBuffer copy = ByteBuffer.allocate(view.remaining()).put(view).flip();
+        outcome.slice().release();
+        return Batches.values(copy);
     }
 
     static FetchSpec consumer(long offset, int maxBytes, Isolation isolation) {

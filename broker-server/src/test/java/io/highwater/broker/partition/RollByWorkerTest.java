@@ -2,6 +2,7 @@ package io.highwater.broker.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.broker.disk.DiskWorkers.Lane;
 import io.highwater.replication.Leadership;
 import io.highwater.storage.log.PartitionLog;
 import io.highwater.storage.producer.VerificationGuards;
@@ -36,7 +37,7 @@ class RollByWorkerTest {
         partition.lead(
                 new Leadership(0, 0, List.of(PartitionRoom.NODE), List.of(PartitionRoom.NODE), List.of(), List.of()));
         produce(ValidationBudget.unbounded());
-        room.disk.append(workerIsFree::join);
+        room.disk.submit(Lane.APPEND, room.disk(), workerIsFree::join);
     }
 
     @AfterEach

@@ -1,5 +1,7 @@
 package io.highwater.broker.replicas;
 
+import java.util.concurrent.Callable;
+import io.highwater.broker.disk.DirectoryDisk;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.LiveConfig;
 import io.highwater.broker.disk.DiskWorkers;
@@ -310,6 +312,11 @@ public final class TestNode implements AutoCloseable, ControllerRequests, Partit
         workers.periodic.forEach(Runnable::run);
     }
 
+    /** From now on, a read of records that are no longer hot runs on the thread that asks for it. */
+    public void readAtOnce() {
+        workers.readsAtOnce = true;
+    }
+
     /** Earlier disk work, such as the flush after a roll, has ended, and none begins until this gate is opened. */
     public CountDownLatch keepDiskBusy() throws InterruptedException {
         CountDownLatch gate = new CountDownLatch(1);
@@ -460,8 +467,23 @@ public final class TestNode implements AutoCloseable, ControllerRequests, Partit
         /** Each starts a periodic task. */
         final List<Runnable> periodic = new CopyOnWriteArrayList<>();
 
+        volatile boolean readsAtOnce;
+
         Workers() {
             super(2);
+        }
+
+        /** All but appends share two workers, which {@link #keepDiskBusy} can hold. */
+        @Override
+        public <T> Future<T> submit(Lane lane, DirectoryDisk disk, Callable<T> work) {
+            if (lane == Lane.READ && readsAtOnce) {
+                try {
+                    return Future.succeededFuture(work.call());
+                } catch (Exception e) {
+                    return Future.failedFuture(e);
+                }
+            }
+            return lane == Lane.APPEND ? super.submit(lane, disk, work) : submit(work);
         }
 
         @Override

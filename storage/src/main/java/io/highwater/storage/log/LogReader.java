@@ -54,7 +54,8 @@ final class LogReader {
                 segment != null;
                 segment = view.segmentAbove(segment.baseOffset())) {
             try {
-                LogSlice slice = checks || needsWalk(segment) || (!isHot(fetchOffset) && segment.isCut())
+                boolean mayBeCut = (minOneBatch || maxBytes > 0) && !isHot(fetchOffset);
+                LogSlice slice = checks || needsWalk(segment) || (mayBeCut && segment.isCut())
                         ? checked.read(view, segment, fetchOffset, maxBytes, bound, minOneBatch)
                         : segment.read(fetchOffset, maxBytes, bound, minOneBatch);
                 if (slice != null) {
@@ -156,7 +157,7 @@ final class LogReader {
     }
 
     /** The offset behind the last whole batch of a slice, from the headers; -1 if it has none. */
-    private static long endOffsetOf(LogSlice slice) throws IOException {
+    private static long endOffsetOf(LogSlice slice) {
         long end = -1;
         for (RecordBatch batch : BatchIterator.over(MemoryRecords.readableRecords(slice.view()))) {
             end = Math.max(end, batch.nextOffset());

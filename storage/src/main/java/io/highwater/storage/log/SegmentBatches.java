@@ -3,8 +3,6 @@ package io.highwater.storage.log;
 import io.highwater.storage.damage.SegmentBytes;
 import io.highwater.storage.damage.SegmentWalk;
 import io.highwater.storage.damage.StoredBatch;
-import io.highwater.storage.segment.BatchIterator;
-import io.highwater.storage.segment.LogSlice;
 import io.highwater.storage.segment.SegmentLease;
 import java.io.IOException;
 import java.util.List;
@@ -12,7 +10,6 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.errors.CorruptRecordException;
-import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
 /** Calls a visitor for the batches of a segment, in order. */
@@ -34,7 +31,6 @@ final class SegmentBatches {
     /** As {@link #forEach}, but ends at the first batch that is wanted; returns whether there is one. */
     static boolean anyMatch(SegmentLease lease, long start, long end, Predicate<RecordBatch> wanted)
             throws IOException {
-        LogSlice slice = null;
         try {
             if (lease.isDamaged()) {
                 // While a log is opened, the ends of its segments may not be known yet.
@@ -43,21 +39,9 @@ final class SegmentBatches {
                 return anyGoodMatch(
                         new SegmentWalk(bytes, lease.baseOffset(), endOffset, List.of()), start, end, wanted);
             }
-            slice = lease.read(start, Integer.MAX_VALUE, end, true);
-            if (slice != null && !slice.isEmpty()) {
-                for (RecordBatch batch : BatchIterator.over(MemoryRecords.readableRecords(slice.view()))) {
-                    if (wanted.test(batch)) {
-                        return true;
-                    }
-                }
-            }
-            return false;
+            return lease.anyMatch(start, end, wanted);
         } catch (CorruptRecordException | InvalidRecordException e) {
             throw new DamagedSegmentException(lease.condition(), e);
-        } finally {
-            if (slice != null) {
-                slice.release();
-            }
         }
     }
 

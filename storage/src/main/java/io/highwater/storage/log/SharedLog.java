@@ -260,12 +260,6 @@ public abstract sealed class SharedLog implements LogOffsets permits PartitionLo
         return reads.firstRefused(offset, committedOnly);
     }
 
-    /** Whether a read from this offset finds its files open. */
-    public boolean isOpenAt(long offset) {
-        SegmentCondition segment = state.segments.conditionAt(offset);
-        return segment != null && segment.isOpen() && !state.hasWrongIndex(segment.baseOffset());
-    }
-
     /**
      * The work that {@link LogView#abortedTransactions} may have for a read from this offset, in index entries. It stops
      * counting at {@code enough}, and opens no file.
@@ -274,7 +268,7 @@ public abstract sealed class SharedLog implements LogOffsets permits PartitionLo
         return reads.abortSearchSteps(fetchOffset, enough);
     }
 
-    /** Whether a read from this offset needs only recently written data, which is in memory. */
+    /** Whether a read from this offset needs only what was written just now. Any other read may wait for the disk. */
     public boolean isHot(long fetchOffset) {
         return reads.isHot(fetchOffset);
     }

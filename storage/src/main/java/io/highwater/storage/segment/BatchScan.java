@@ -1,8 +1,9 @@
 package io.highwater.storage.segment;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** Finds batches in a mapped file by going from header to header. Hot. Reads nothing from {@code end} on. */
+/** Finds batches in a mapped file by going from header to header. Hot. */
 final class BatchScan {
     /** There is no such batch. */
     static final int NONE = -1;
@@ -16,14 +17,14 @@ final class BatchScan {
     private BatchScan() {}
 
     /** Position of the first batch at or behind {@code from} whose last offset is at least {@code offset}. */
-    static int firstEndingFrom(ByteBuffer bytes, int from, int end, long offset) {
+    static int firstEndingFrom(MappedBatches batches, int from, long offset) throws IOException {
         int position = from;
-        while (position < end) {
-            int size = sizeAt(bytes, position, end);
+        while (position < batches.end()) {
+            int size = sizeAt(batches, position, batches.end());
             if (size < 0) {
                 return DAMAGED;
             }
-            if (BatchHeader.lastOffset(bytes, position) >= offset) {
+            if (BatchHeader.lastOffset(batches.header(position), position) >= offset) {
                 return position;
             }
             position += size;
@@ -32,10 +33,10 @@ final class BatchScan {
     }
 
     /** Position of the last batch; {@code from} must be the start of a batch. */
-    static int last(ByteBuffer bytes, int from, int end) {
+    static int last(MappedBatches batches, int from) throws IOException {
         int last = NONE;
-        for (int position = from; position < end; ) {
-            int size = sizeAt(bytes, position, end);
+        for (int position = from; position < batches.end(); ) {
+            int size = sizeAt(batches, position, batches.end());
             if (size < 0) {
                 return DAMAGED;
             }
@@ -49,15 +50,15 @@ final class BatchScan {
      * Position of the first batch at or behind {@code from} with the largest timestamp; NONE if no batch has a
      * timestamp.
      */
-    static int withLargestTimestamp(ByteBuffer bytes, int from, int end) {
+    static int withLargestTimestamp(MappedBatches batches, int from) throws IOException {
         int found = NONE;
         long largest = -1;
-        for (int position = from; position < end; ) {
-            int size = sizeAt(bytes, position, end);
+        for (int position = from; position < batches.end(); ) {
+            int size = sizeAt(batches, position, batches.end());
             if (size < 0) {
                 return DAMAGED;
             }
-            long timestamp = BatchHeader.maxTimestamp(bytes, position);
+            long timestamp = BatchHeader.maxTimestamp(batches.header(position), position);
             if (timestamp > largest) {
                 largest = timestamp;
                 found = position;
@@ -67,10 +68,19 @@ final class BatchScan {
         return found;
     }
 
-    /** Size of the batch at a position, or {@link #DAMAGED} if there is none. */
+    /** Size of the batch at a position, or {@link #DAMAGED} if there is none that ends by {@code end}. */
+    static int sizeAt(MappedBatches batches, int position, int end) throws IOException {
+        return hasRoom(position, end) ? sizeAt(batches.header(position), position, end) : DAMAGED;
+    }
+
+    /** A damaged index can contain any position, even a negative one. */
+    private static boolean hasRoom(int position, int end) {
+        return position >= 0 && end - position >= BatchHeader.LEGACY_SIZE;
+    }
+
+    /** The same for bytes that were copied. */
     static int sizeAt(ByteBuffer bytes, int position, int end) {
-        // A damaged index can contain any position, even a negative one.
-        if (position < 0 || end - position < BatchHeader.LEGACY_SIZE) {
+        if (!hasRoom(position, end)) {
             return DAMAGED;
         }
         int size = BatchHeader.sizeInBytes(bytes, position);

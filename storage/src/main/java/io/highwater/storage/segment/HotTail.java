@@ -1,50 +1,65 @@
 package io.highwater.storage.segment;
 
+import org.jspecify.annotations.Nullable;
+
 /**
- * Knows which part at the end of a segment was written recently and is therefore in memory. Two marks follow the end of
- * the segment, {@link #BYTES} / 2 apart. Data that was written before this process started is never hot. Written by the
- * segment's owner, read by any thread.
+ * Knows which part at the end of a segment was written just now, and is therefore in memory. Two marks follow the
+ * appends, and expire by the {@link PageCacheClock}. Each append stays hot for at least half of that clock's life, or
+ * of {@link #BYTES}. Written by the segment's owner, read by any thread. Hot.
  */
 final class HotTail {
     /** Largest part that counts as hot. */
     static final int BYTES = 16 << 20;
 
-    private volatile long fromOffset = Long.MAX_VALUE;
-    private volatile int fromPosition = Integer.MAX_VALUE;
+    private final PageCacheClock clock;
 
-    // The second mark, for the owner only.
-    private long nextOffset;
-    private int nextPosition = -1;
+    private volatile @Nullable Mark older;
+    private volatile @Nullable Mark newer;
 
-    /** Called after an append that began at this offset and position. */
-    void appended(long offset, int position) {
-        if (nextPosition < 0) {
-            moveTo(offset, position);
-        } else if (position - nextPosition >= BYTES / 2) {
-            moveTo(nextOffset, nextPosition);
-        } else {
-            return;
+    /**
+     * Where an append began.
+     *
+     * @param slot the number of entries that the offset index had before it
+     * @param writtenAt by the clock
+     */
+    record Mark(long offset, int position, int slot, long writtenAt) {}
+
+    HotTail(PageCacheClock clock) {
+        this.clock = clock;
+    }
+
+    /** Called after an append that began at this offset, position and slot of the offset index. */
+    void appended(long offset, int position, int slot, int sizeBytes) {
+        clock.onCached(sizeBytes);
+        long now = clock.now();
+        Mark last = newer;
+        if (last == null
+                || position - last.position >= BYTES / 2
+                || now - last.writtenAt >= PageCacheClock.LIFE_NANOS / 2) {
+            older = last;
+            newer = new Mark(offset, position, slot, now);
         }
-        nextOffset = offset;
-        nextPosition = position;
     }
 
     /** Called after a truncation: nothing is hot until the next append. */
     void truncated() {
-        moveTo(Long.MAX_VALUE, Integer.MAX_VALUE);
-        nextPosition = -1;
+        older = null;
+        newer = null;
     }
 
-    boolean coversOffset(long offset) {
-        return offset >= fromOffset;
+    /** A mark at or before an offset; null unless everything from there on is hot. */
+    @Nullable
+    Mark beforeOffset(long offset) {
+        Mark last = newer;
+        Mark mark = last != null && offset < last.offset ? older : last;
+        return mark != null && offset >= mark.offset && clock.isRecent(mark.writtenAt) ? mark : null;
     }
 
-    boolean coversPosition(int position) {
-        return position >= fromPosition;
-    }
-
-    private void moveTo(long offset, int position) {
-        fromOffset = offset;
-        fromPosition = position;
+    /** The same for a position. */
+    @Nullable
+    Mark beforePosition(long position) {
+        Mark last = newer;
+        Mark mark = last != null && position < last.position ? older : last;
+        return mark != null && position >= mark.position && clock.isRecent(mark.writtenAt) ? mark : null;
     }
 }

@@ -2,7 +2,6 @@ package io.highwater.storage.segment;
 
 import io.highwater.storage.system.FileRules;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -65,7 +64,7 @@ public final class IndexCheck {
         return lastIndexed >= segment.baseOffset()
                 && lastIndexed < endOffset
                 && segment.fits(endOffset - 1)
-                && BatchScan.firstEndingFrom(segment.logFile().mapped(end).bytes(), 0, end, lastIndexed) < 0;
+                && BatchScan.firstEndingFrom(segment.positions().batchesBelow(end), 0, lastIndexed) < 0;
     }
 
     private void rebuild() throws IOException {
@@ -86,18 +85,18 @@ public final class IndexCheck {
     private void fill(SegmentIndexes rebuilt) throws IOException {
         SegmentIndexer indexer = new SegmentIndexer(rebuilt, segment.shape().indexIntervalBytes());
         int end = segment.sizeBytes();
-        ByteBuffer bytes = segment.logFile().mapped(end).bytes();
+        MappedBatches batches = segment.positions().batchesBelow(end);
         SegmentTail tail = SegmentTail.empty(segment.baseOffset());
         while (tail.endPosition() < end) {
             int position = tail.endPosition();
-            int size = BatchScan.sizeAt(bytes, position, end);
-            long lastOffset = size < 0 ? -1 : BatchHeader.lastOffset(bytes, position);
+            int size = BatchScan.sizeAt(batches, position, end);
+            long lastOffset = size < 0 ? -1 : BatchHeader.lastOffset(batches.header(position), position);
             if (lastOffset < tail.endOffset() || lastOffset >= endOffset) {
                 log.warn("{}: no valid batch at byte {}; its indexes end there", segment.path(), position);
                 break;
             }
             rebuilt.reserve(1);
-            tail = indexer.add(bytes.slice(position, size), tail);
+            tail = indexer.add(batches.header(position).slice(position, size), tail);
         }
         indexer.addLargestTimestamp(tail);
     }

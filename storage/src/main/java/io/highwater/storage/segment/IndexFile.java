@@ -32,6 +32,9 @@ final class IndexFile {
 
     private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(4 << 10).asReadOnlyBuffer();
 
+    /** For so long, the pages around the last entry are taken to be in memory without asking again. */
+    private static final long END_LOADED_NANOS = PageCacheClock.LIFE_NANOS / 2;
+
     private final int entrySize;
     private final int pageBytes;
     private volatile Supplier<Path> path;
@@ -54,6 +57,11 @@ final class IndexFile {
      * Mappings that were replaced by longer ones. Readers may still use them, so they are unmapped with the segment.
      */
     private final List<MappedRegion> retired = new ArrayList<>();
+
+    /** Null unless the writer has found the end in memory. */
+    private volatile @Nullable LoadedEnd loadedEnd;
+
+    private record LoadedEnd(int start, int end, long atNanos) {}
 
     IndexFile(Supplier<Path> path, int entrySize) {
         this(path, entrySize, MemoryPages.SIZE_BYTES);
@@ -94,7 +102,7 @@ final class IndexFile {
             int used = entries * entrySize;
             writeZeros(file.getChannel(), used, Math.min(roundUpToPage(used), size));
             file.setLength(size);
-            if (bytes().capacity() != size) {
+            if (mapped().sizeBytes() != size) {
                 MappedRegion longer = MappedRegion.map(file.getChannel(), MapMode.READ_WRITE, size);
                 retire();
                 region = longer;
@@ -104,7 +112,7 @@ final class IndexFile {
 
     /** Cuts the file off after the last entry. The mapping stays, so no reader may have counted more entries. */
     synchronized void trim() throws IOException {
-        bytes();
+        mapped();
         try (FileChannel channel = FileChannel.open(path(), StandardOpenOption.WRITE)) {
             channel.truncate((long) entries * entrySize);
         }
@@ -125,7 +133,7 @@ final class IndexFile {
     /** Number of entries; maps the file if necessary. */
     int entries() throws IOException {
         if (region == null) {
-            bytes();
+            mapped();
         }
         return entries;
     }
@@ -135,27 +143,101 @@ final class IndexFile {
     }
 
     int maxEntries() throws IOException {
-        return bytes().capacity() / entrySize;
+        return mapped().sizeBytes() / entrySize;
     }
 
-    /** The mapped entries; use absolute positions below {@code entries() * entrySize}. */
-    ByteBuffer bytes() throws IOException {
-        MappedRegion current = region;
-        return current == null ? load().bytes() : current.bytes();
+    /**
+     * The whole mapping, of which only the entries from {@code fromSlot} up to {@code toSlot} (exclusive) may be used.
+     * May wait for the disk; see {@link ColdPages}.
+     */
+    ByteBuffer bytes(int fromSlot, int toSlot) throws IOException {
+        MappedRegion current = mapped();
+        int start = Math.max(0, fromSlot) * entrySize;
+        int end = Math.min(toSlot * entrySize, current.sizeBytes());
+        if (start < end && !isInLoadedEnd(start, end) && !current.isLoaded(start, end - start)) {
+            readThroughFile(start, end);
+        }
+        return current.bytes();
     }
 
-    /** Allocates disk space for {@code more} entries. */
+    /** The same for the entries from the slot of a mark on. They were written just now, so nothing is loaded. */
+    ByteBuffer bytesBehind(HotTail.Mark mark) throws IOException {
+        return mapped().bytes();
+    }
+
+    /**
+     * Before a store that follows no append: writes these entries through the file, as they are. If the file system
+     * accepts no writes, the thread then waits in a system call, and not in the store.
+     */
+    void rewrite(int fromSlot, int toSlot) throws IOException {
+        try (FileChannel channel = FileChannel.open(path(), StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+            long start = (long) fromSlot * entrySize;
+            ByteBuffer stored = ByteBuffer.allocate((toSlot - fromSlot) * entrySize);
+            channel.read(stored, start);
+            channel.write(stored.flip(), start);
+        } catch (NoSuchFileException e) {
+            return; // something else has deleted it, which checks find
+        }
+    }
+
+    /** Allocates disk space for {@code more} entries, and brings their pages and the last entry into memory. */
     void reserve(int more) throws IOException {
-        int needed = Math.min((entries() + more) * entrySize, bytes().capacity());
+        int needed = Math.min((entries() + more) * entrySize, mapped().sizeBytes());
         if (needed > reservedBytes) {
             allocate(needed);
+        }
+        if (!isEndInMemory(mapped(), needed)) {
+            readThroughFile(startOfLastEntry(), Math.min(roundUpToPage(needed), mapped().sizeBytes()));
         }
     }
 
     /** Whether {@link #reserve} has nothing to do. */
     boolean isReserved(int more) {
         MappedRegion current = region;
-        return current != null && Math.min((entries + more) * entrySize, current.sizeBytes()) <= reservedBytes;
+        if (current == null) {
+            return false;
+        }
+        int needed = Math.min((entries + more) * entrySize, current.sizeBytes());
+        return needed <= reservedBytes && isEndInMemory(current, needed);
+    }
+
+    /** Costs a system call for each new page, and after {@link #END_LOADED_NANOS}. Writer only. */
+    private boolean isEndInMemory(MappedRegion current, int needed) {
+        int start = startOfLastEntry();
+        if (start >= needed || isInLoadedEnd(start, needed)) {
+            return true;
+        }
+        int end = Math.min(roundUpToPage(needed), current.sizeBytes());
+        boolean isLoaded = current.isLoaded(start, end - start);
+        loadedEnd = isLoaded ? new LoadedEnd(start, end, System.nanoTime()) : null;
+        return isLoaded;
+    }
+
+    private boolean isInLoadedEnd(int start, int end) {
+        LoadedEnd known = loadedEnd;
+        return known != null
+                && start >= known.start
+                && end <= known.end
+                && System.nanoTime() - known.atNanos < END_LOADED_NANOS;
+    }
+
+    private int startOfLastEntry() {
+        return Math.max(0, entries - 1) * entrySize;
+    }
+
+    /** An index keeps no file open. So once its name is gone, a reader that is left has nothing but the mapping. */
+    private void readThroughFile(int start, int end) throws IOException {
+        try (FileChannel channel = FileChannel.open(path(), StandardOpenOption.READ)) {
+            ColdPages.load(channel, start, end);
+        } catch (NoSuchFileException e) {
+            return;
+        }
+    }
+
+    /** Maps the file if necessary. */
+    private MappedRegion mapped() throws IOException {
+        MappedRegion current = region;
+        return current == null ? load() : current;
     }
 
     /** Sets the number of valid entries, after one was stored. */
@@ -181,8 +263,11 @@ final class IndexFile {
     void eraseHidden() throws IOException {
         int start = entries * entrySize;
         int end = start + hiddenEntries * entrySize;
+        if (hiddenEntries > 0) {
+            rewrite(entries, entries + hiddenEntries);
+        }
+        ByteBuffer bytes = bytes(entries, entries + hiddenEntries);
         hiddenEntries = 0;
-        ByteBuffer bytes = bytes();
         for (int position = start; position < end; position += Integer.BYTES) {
             bytes.putInt(position, 0);
         }
@@ -230,6 +315,7 @@ final class IndexFile {
     }
 
     private void retire() {
+        loadedEnd = null;
         MappedRegion current = region;
         if (current != null) {
             retired.add(current);
@@ -245,11 +331,11 @@ final class IndexFile {
         wasFoundShort = hasLostEntries() || Files.notExists(path());
         try (FileChannel channel = open()) {
             int size = wholeEntries((int) Math.min(channel.size(), Integer.MAX_VALUE));
-            MappedRegion loaded = MappedRegion.map(channel, MapMode.READ_WRITE, size);
             if (!wasMapped || entries > size / entrySize) {
-                entries = withoutTrailingZeros(loaded.bytes(), size / entrySize);
+                entries = withoutTrailingZeros(channel, size / entrySize);
                 reservedBytes = roundUpToPage(entries * entrySize);
             }
+            MappedRegion loaded = MappedRegion.map(channel, MapMode.READ_WRITE, size);
             region = loaded;
             return loaded;
         }
@@ -259,21 +345,27 @@ final class IndexFile {
      * The number of entries in a file that may end in zeros, because it was never trimmed. A single entry may be all
      * zeros: in a time index, for records of 1970.
      */
-    private int withoutTrailingZeros(ByteBuffer bytes, int count) {
-        if (count == 1) {
-            return 1;
+    private int withoutTrailingZeros(FileChannel channel, int count) throws IOException {
+        if (count <= 1 || !isZero(channel, count - 1)) {
+            return count;
         }
         int low = 0;
         int high = count;
         while (low < high) {
             int middle = (low + high) >>> 1;
-            if (isZero(bytes, middle, entrySize)) {
+            if (isZero(channel, middle)) {
                 high = middle;
             } else {
                 low = middle + 1;
             }
         }
         return low;
+    }
+
+    private boolean isZero(FileChannel channel, int slot) throws IOException {
+        ByteBuffer entry = ByteBuffer.allocate(entrySize);
+        channel.read(entry, (long) slot * entrySize);
+        return isZero(entry.clear(), 0, entrySize);
     }
 
     /** Whether an entry has only zeros. */
@@ -288,7 +380,7 @@ final class IndexFile {
 
     private void allocate(int needed) throws IOException {
         int from = reservedBytes;
-        int to = (int) Math.min((long) roundUpToPage(needed) + Math.min(from, MAX_RESERVE_STEP), bytes().capacity());
+        int to = (int) Math.min((long) roundUpToPage(needed) + Math.min(from, MAX_RESERVE_STEP), mapped().sizeBytes());
         try (FileChannel channel = open()) {
             writeZeros(channel, from, to);
         }

@@ -222,6 +222,12 @@ final class LogFile implements Closeable {
         return current != null && current.sizeBytes() >= sizeBytes;
     }
 
+    /** Whether an append finds the partly filled last page in memory, or else the kernel reads it. The file is mapped. */
+    boolean isLastPageLoaded(int dataEnd) {
+        MappedRegion current = region;
+        return dataEnd % MemoryPages.SIZE_BYTES == 0 || (current != null && current.isLoaded(dataEnd - 1, 1));
+    }
+
     /** Maps the data, and so many bytes that are about to be appended. */
     synchronized void mapAhead(int moreBytes) throws IOException {
         int needed = end + moreBytes;

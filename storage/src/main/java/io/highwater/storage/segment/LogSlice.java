@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * until {@link #release()} the bytes stay mapped and the file stays open, even if the segment is deleted. Can be read
  * from any thread, and must be released once, by any thread.
  *
- * <p>The bytes are available as a mapped {@link #view()} and as a region of the file, which is cheaper to send if
+ * <p>The read has brought the bytes into memory. They are available as a mapped {@link #view()} and as a region of the file, which is cheaper to send if
  * {@link #prefersFileRegion()}. Empty slices need not be released, but may be.
  */
 public final class LogSlice {
@@ -22,42 +22,41 @@ public final class LogSlice {
 
     private final @Nullable Segment segment;
 
-    // Those of the time of the read: a truncation may put a copy into the file's place.
-    private final @Nullable FileChannel channel;
-    private final @Nullable MappedRegion mapping;
-
-    private final ByteBuffer remote;
+    private final @Nullable MappedBatches batches;
+    private final ByteBuffer bytes;
     private final @Nullable Runnable releaseRemote;
     private final long fetchOffset;
     private final long segmentBaseOffset;
     private final int position;
     private final int sizeBytes;
+
+    /** When the read had the bytes in memory, by the {@link PageCacheClock}. */
+    private final long loadedAt;
+
     private final AtomicBoolean released = new AtomicBoolean();
 
-    /** Takes a lease and a pin of its own, for a caller that has both. */
+    /** Loads the bytes. Takes a lease and a pin of its own, for a caller that has both. */
     static LogSlice in(Segment segment, long fetchOffset, int position, int sizeBytes) throws IOException {
-        FileChannel channel = segment.logFile().channel();
-        MappedRegion mapping = segment.logFile().mapped(position + sizeBytes);
+        MappedBatches batches = segment.positions().batchesBelow(Math.max(segment.sizeBytes(), position + sizeBytes));
+        ByteBuffer bytes = batches.view(position, sizeBytes);
         segment.leaseAgain();
         segment.handles().pin();
-        return new LogSlice(
-                segment, channel, mapping, NOTHING, null, fetchOffset, segment.baseOffset(), position, sizeBytes);
+        return new LogSlice(segment, batches, bytes, null, fetchOffset, segment.baseOffset(), position, sizeBytes);
     }
 
     private LogSlice(
             @Nullable Segment segment,
-            @Nullable FileChannel channel,
-            @Nullable MappedRegion mapping,
-            ByteBuffer remote,
+            @Nullable MappedBatches batches,
+            ByteBuffer bytes,
             @Nullable Runnable releaseRemote,
             long fetchOffset,
             long segmentBaseOffset,
             int position,
             int sizeBytes) {
         this.segment = segment;
-        this.channel = channel;
-        this.mapping = mapping;
-        this.remote = remote;
+        this.batches = batches;
+        this.bytes = bytes;
+        this.loadedAt = segment == null ? 0 : segment.shape().cache().clock().now();
         this.releaseRemote = releaseRemote;
         this.fetchOffset = fetchOffset;
         this.segmentBaseOffset = segmentBaseOffset;
@@ -67,13 +66,12 @@ public final class LogSlice {
 
     /** A slice without bytes. Segment and position are where they would be, or -1 if unknown. */
     public static LogSlice empty(long fetchOffset, long segmentBaseOffset, int position) {
-        return new LogSlice(null, null, null, NOTHING, null, fetchOffset, segmentBaseOffset, position, 0);
+        return new LogSlice(null, null, NOTHING, null, fetchOffset, segmentBaseOffset, position, 0);
     }
 
     /** Batches from a remote store. They have no file; {@link #release()} calls {@code release}. */
     public static LogSlice of(long fetchOffset, ByteBuffer batches, Runnable release) {
         return new LogSlice(
-                null,
                 null,
                 null,
                 batches.slice().asReadOnlyBuffer(),
@@ -121,12 +119,10 @@ public final class LogSlice {
 
     /**
      * The bytes, read-only and without a copy; each call returns a new view. Must not be accessed after
-     * {@link #release()}.
-     *
-     * @throws IOException if the file cannot be mapped
+     * {@link #release()}. Whoever uses them later than at once asks {@link #isInMemory} first.
      */
-    public ByteBuffer view() throws IOException {
-        return segment == null ? remote.duplicate() : inFile(mapping).view(position, sizeBytes);
+    public ByteBuffer view() {
+        return bytes.duplicate();
     }
 
     /**
@@ -135,30 +131,19 @@ public final class LogSlice {
      * @throws IllegalStateException if the slice is empty
      */
     public FileChannel channel() {
-        return inFile(channel);
+        return inFile(batches).channel();
     }
 
-    /**
-     * Whether the bytes are probably in memory, so that an event loop may read them. Costs nothing near the end of the
-     * log, and a system call (2-40 us) elsewhere.
-     *
-     * @throws IOException if the file cannot be mapped
-     */
-    public boolean hot() throws IOException {
+    /** Whether so many bytes from an index of the {@link #view} on are still in memory. Costs nothing at first. */
+    public boolean isInMemory(int index, int length) {
         return segment == null
-                || segment.hotTail().coversPosition(position)
-                || inFile(mapping).isLoaded(position, sizeBytes);
+                || segment.shape().cache().clock().isRecent(loadedAt)
+                || inFile(batches).areInMemory(position + index, length);
     }
 
-    /**
-     * Reads the bytes into memory; for a disk worker.
-     *
-     * @throws IOException if the file cannot be mapped
-     */
-    public void load() throws IOException {
-        if (segment != null) {
-            inFile(mapping).load(position, sizeBytes);
-        }
+    /** Brings such bytes into memory again. Waits for the disk. */
+    public void load(int index, int length) throws IOException {
+        inFile(batches).load(position + index, length);
     }
 
     /**

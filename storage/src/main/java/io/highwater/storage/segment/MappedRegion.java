@@ -13,7 +13,7 @@ import java.nio.channels.FileChannel.MapMode;
  *
  * <p>A region may be longer than its file: pages beyond the end of the file become readable when the file grows. Access
  * to such a page before that kills the process (SIGBUS), and so does access after {@link #close()}. Users must
- * therefore read only below the end of the data, and hold a lease on the {@link Segment}.
+ * therefore read only below the end of the data, hold a lease on the {@link Segment}, and obey {@link ColdPages}.
  *
  * <p>On Windows it is a {@link #IS_COPY copy} of the file.
  */
@@ -71,14 +71,9 @@ final class MappedRegion implements AutoCloseable {
         }
     }
 
-    /** Whether these bytes are (probably) in memory; costs a system call. */
+    /** Whether these bytes are in memory; costs a system call. A copy waits for no log directory, so it always is. */
     boolean isLoaded(int position, int sizeBytes) {
-        return bytes.slice(position, sizeBytes).isLoaded();
-    }
-
-    /** Reads these bytes into memory; may wait for the disk. */
-    void load(int position, int sizeBytes) {
-        bytes.slice(position, sizeBytes).load();
+        return IS_COPY || bytes.slice(position, sizeBytes).isLoaded();
     }
 
     /** Writes changed pages of the first {@code sizeBytes} bytes to the disk and waits for it. */

@@ -40,21 +40,27 @@ final class OffsetIndex extends SparseIndex {
 
     /** Position in the last entry whose offset is at most {@code offset}; 0 if there is none, or it is negative by damage. */
     int floorPosition(long offset) throws IOException {
-        int slot = floorSlot(offset);
-        return slot < 0 ? 0 : Math.max(0, position(file().bytes(), slot));
+        return Math.max(0, positionOf(floorEntry(offset, null)));
     }
 
-    /** The last entry whose offset is at most {@code offset}, for {@link #offsetOf} and {@link #positionOf}; else 0. */
-    long floorEntry(long offset) throws IOException {
-        int slot = floorSlot(offset);
-        return slot < 0 ? 0 : file().bytes().getLong(slot * ENTRY_SIZE);
-    }
-
-    /** The first entry whose position is at least {@code position}; else 0. */
-    long ceilingEntry(long position) throws IOException {
+    /**
+     * The last entry whose offset is at most {@code offset}, for {@link #offsetOf} and {@link #positionOf}; else 0.
+     *
+     * @param hot if given, only the entries behind it are searched
+     */
+    long floorEntry(long offset, HotTail.@Nullable Mark hot) throws IOException {
         int entries = entries();
-        ByteBuffer bytes = file().bytes();
-        int low = 0;
+        int low = hot == null ? searchStart(offset, entries) : hot.slot();
+        ByteBuffer bytes = hot == null ? file().bytes(low, entries) : file().bytesBehind(hot);
+        int slot = firstAbove(bytes, low, entries, offset) - 1;
+        return slot < low ? 0 : bytes.getLong(slot * ENTRY_SIZE);
+    }
+
+    /** The first entry whose position is at least {@code position}; else 0. See {@link #floorEntry} for the mark. */
+    long ceilingEntry(long position, HotTail.@Nullable Mark hot) throws IOException {
+        int entries = entries();
+        ByteBuffer bytes = hot == null ? file().bytes(0, entries) : file().bytesBehind(hot);
+        int low = hot == null ? 0 : hot.slot();
         int high = entries;
         while (low < high) {
             int middle = (low + high) >>> 1;
@@ -64,12 +70,12 @@ final class OffsetIndex extends SparseIndex {
                 high = middle;
             }
         }
-        return low == entries ? 0 : bytes.getLong(low * ENTRY_SIZE);
+        return low >= entries ? 0 : bytes.getLong(low * ENTRY_SIZE);
     }
 
     /** Offset of the first entry whose position is at least {@code position}, or -1. */
     long ceilingOffset(long position) throws IOException {
-        long entry = ceilingEntry(position);
+        long entry = ceilingEntry(position, null);
         return entry == 0 ? -1 : offsetOf(entry);
     }
 
@@ -87,7 +93,7 @@ final class OffsetIndex extends SparseIndex {
         if (entries >= file().maxEntries()) {
             return; // within one large append, or while rolls are put off
         }
-        ByteBuffer bytes = file().bytes();
+        ByteBuffer bytes = file().bytes(entries - 1, entries + 1);
         if (entries > 0 && lastOffset <= offset(bytes, entries - 1)) {
             throw new IllegalStateException(
                     "offset " + lastOffset + " is not above the last one of " + file().path() + ", " + lastOffset());
@@ -99,24 +105,15 @@ final class OffsetIndex extends SparseIndex {
 
     @Override
     int entriesBelow(long offset) throws IOException {
-        return floorSlot(offset - 1) + 1;
+        int entries = entries();
+        int low = searchStart(offset - 1, entries);
+        return firstAbove(file().bytes(low, entries), low, entries, offset - 1);
     }
 
-    private int floorSlot(long offset) throws IOException {
-        int entries = entries();
-        ByteBuffer bytes = file().bytes();
-        int low = 0;
-        int high = entries;
-        // Most reads are near the end: search the last two pages first, which are in the processor's cache.
+    /** Most searches are near the end, and then need only the last two pages. */
+    private int searchStart(long offset, int entries) throws IOException {
         int recent = entries - 8192 / ENTRY_SIZE;
-        if (recent > 0) {
-            if (offset(bytes, recent) <= offset) {
-                low = recent;
-            } else {
-                high = recent;
-            }
-        }
-        return firstAbove(bytes, low, high, offset) - 1;
+        return recent > 0 && offset(file().bytes(recent, recent + 1), recent) <= offset ? recent : 0;
     }
 
     private static int position(ByteBuffer bytes, int slot) {

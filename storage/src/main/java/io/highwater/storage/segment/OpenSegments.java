@@ -20,6 +20,7 @@ public final class OpenSegments {
     private static final int MAX_CANDIDATES = 64;
 
     private final int max;
+    private final PageCacheClock clock;
 
     /** The next candidate comes first. Guarded by this, which is taken after the lock of a member. */
     private final Set<SegmentHandles> open = new LinkedHashSet<>();
@@ -32,7 +33,17 @@ public final class OpenSegments {
 
     /** Keeps at most {@code max} segments open. */
     public OpenSegments(int max) {
+        this(max, new PageCacheClock(System::nanoTime));
+    }
+
+    /** @param clock tells which of their pages count as cached */
+    public OpenSegments(int max, PageCacheClock clock) {
         this.max = max;
+        this.clock = clock;
+    }
+
+    PageCacheClock clock() {
+        return clock;
     }
 
     /** From now on, a log with so many segments, open or not, rolls no small ones: each segment costs heap. */

@@ -27,7 +27,7 @@ public final class Segment {
 
     private final SegmentHandles handles;
     private final Leases leases = new Leases();
-    private final HotTail hotTail = new HotTail();
+    private final HotTail hotTail;
     private final SegmentPositions positions;
     private final SegmentTimestamps timestamps;
 
@@ -46,8 +46,10 @@ public final class Segment {
         this.createdMs = createdMs;
         this.space = new AppendSpace(shape, logFile, indexes);
         this.indexer = new SegmentIndexer(indexes, shape.indexIntervalBytes());
-        this.positions =
-                new SegmentPositions(logFile, indexes.offsets(), SegmentTail.opened(baseOffset, logFile.end()));
+        PageCacheClock clock = shape.cache().clock();
+        this.hotTail = new HotTail(clock);
+        this.positions = new SegmentPositions(
+                logFile, indexes.offsets(), hotTail, clock, SegmentTail.opened(baseOffset, logFile.end()));
         this.timestamps = new SegmentTimestamps(positions, logFile, indexes, handles);
     }
 
@@ -107,12 +109,22 @@ public final class Segment {
     // ---- for the owner ----
 
     /**
-     * Whether so many bytes can be appended, and then read, without opening or mapping a file.
+     * Whether so many bytes can be appended, and then read, without opening, mapping or reading a file.
      *
      * @param aborts whether {@link #addAborted} follows
      */
     public boolean isReadyFor(int sizeBytes, boolean aborts) {
-        return handles.isOpen() && space.isReadyFor(sizeBytes(), sizeBytes, aborts);
+        if (!handles.pinIfOpen()) {
+            return false;
+        }
+        try {
+            int end = sizeBytes();
+            return space.isReadyFor(end, sizeBytes, aborts)
+                    && (end == 0 || firstTimestampMs != UNREAD)
+                    && (hotTail.beforePosition(end) != null || logFile.isLastPageLoaded(end));
+        } finally {
+            handles.unpin();
+        }
     }
 
     /** Keeps the files open until the result is run. */
@@ -126,6 +138,8 @@ public final class Segment {
         handles.run(() -> {
             handles.openAll();
             space.prepareFor(sizeBytes(), sizeBytes, aborts);
+            readFirstTimestamp();
+            ColdPages.load(logFile.channel(), Math.max(0, sizeBytes() - 1), sizeBytes());
         });
     }
 
@@ -154,6 +168,7 @@ public final class Segment {
         int start = batches.position();
         long firstOffset = BatchHeader.baseOffset(batches, start);
         space.reserve(batches.remaining());
+        int slot = indexes.offsets().entries();
         logFile.append(batches);
         batches.position(start);
         SegmentTail after = indexer.add(batches, before);
@@ -161,7 +176,10 @@ public final class Segment {
         assert fits(after.endOffset() - 1) : "an offset is too large for the indexes of its segment";
         var unused = MappedFaults.raise(start);
         positions.publish(after);
-        hotTail.appended(firstOffset, before.endPosition());
+        hotTail.appended(firstOffset, before.endPosition(), slot, batches.remaining());
+        if (before.endPosition() == 0) {
+            firstTimestampMs = BatchHeader.maxTimestamp(batches, start);
+        }
     }
 
     /** Otherwise the next append would write the same offsets behind these bytes. */
@@ -269,10 +287,14 @@ public final class Segment {
      * or, if records have no timestamps, from its creation to {@code nowMs}.
      */
     public long ageMs(long nowMs, long timestampMs) throws IOException {
+        readFirstTimestamp();
+        return firstTimestampMs >= 0 ? timestampMs - firstTimestampMs : nowMs - createdMs;
+    }
+
+    private void readFirstTimestamp() throws IOException {
         if (firstTimestampMs == UNREAD && !isEmpty()) {
             firstTimestampMs = timestamps.firstMs();
         }
-        return firstTimestampMs >= 0 ? timestampMs - firstTimestampMs : nowMs - createdMs;
     }
 
     /** Closes a segment that has no readers yet, and deletes its files. */
@@ -383,7 +405,7 @@ public final class Segment {
 
     /** Whether everything from {@code offset} on was written recently and is therefore in memory. */
     public boolean isHotFrom(long offset) {
-        return hotTail.coversOffset(offset) && isOpen();
+        return hotTail.beforeOffset(offset) != null && isOpen();
     }
 
     /** Whether a read finds its files open, and need not check its batches. */
@@ -417,10 +439,6 @@ public final class Segment {
 
     SegmentIndexer indexer() {
         return indexer;
-    }
-
-    HotTail hotTail() {
-        return hotTail;
     }
 
     AppendSpace space() {

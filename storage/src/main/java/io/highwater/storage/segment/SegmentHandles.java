@@ -121,6 +121,14 @@ final class SegmentHandles {
         }
     }
 
+    /** Takes a pin, unless the files are closed. */
+    synchronized boolean pinIfOpen() {
+        if (open) {
+            pins++;
+        }
+        return open;
+    }
+
     /** For a caller with a pin. */
     synchronized boolean hasOtherPins() {
         return pins > 1;

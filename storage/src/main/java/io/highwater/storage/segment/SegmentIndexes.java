@@ -51,8 +51,8 @@ record SegmentIndexes(OffsetIndex offsets, TimeIndex times, AbortedTxnIndex txns
 
     /** Opens the files, unless they are. */
     void open() throws IOException {
-        offsets.file().bytes();
-        times.file().bytes();
+        offsets.entries();
+        times.entries();
         if (txns.exists()) {
             txns.open();
         }

@@ -1,5 +1,7 @@
 package io.highwater.storage.segment;
 
+import org.apache.kafka.common.record.internal.RecordBatch;
+import java.util.function.Predicate;
 import io.highwater.storage.system.FileRules;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -65,7 +67,8 @@ public final class SegmentLease implements AutoCloseable {
     }
 
     /**
-     * Reads from the batch that contains {@code fetchOffset}, or else the first one behind it, up to a limit.
+     * Reads from the batch that contains {@code fetchOffset}, or else the first one behind it, up to a limit. Waits
+     * for the disk until the bytes are in memory.
      *
      * @param maxBytes limit in bytes; it may cut a later batch, but not the first
      * @param upperBound only batches below this offset (exclusive)
@@ -76,7 +79,7 @@ public final class SegmentLease implements AutoCloseable {
     public @Nullable LogSlice read(long fetchOffset, int maxBytes, long upperBound, boolean minOneBatch)
             throws IOException {
         SegmentHandles handles = handles();
-        if (!minOneBatch && !handles.isOpen() && (maxBytes == 0 || !handles.hasRoom())) {
+        if (!minOneBatch && (maxBytes == 0 || !handles.hasRoom())) {
             return LogSlice.empty(fetchOffset, baseOffset(), -1);
         }
         return handles.find(() -> slice(fetchOffset, maxBytes, upperBound, minOneBatch));
@@ -89,6 +92,22 @@ public final class SegmentLease implements AutoCloseable {
             return null;
         }
         return sliceAt(fetchOffset, SegmentPositions.position(found), SegmentPositions.size(found));
+    }
+
+    /**
+     * Whether one of the batches from the one that contains {@code start} up to {@code end} (exclusive) is wanted. A batch
+     * is valid only during its test.
+     */
+    public boolean anyMatch(long start, long end, Predicate<RecordBatch> wanted) throws IOException {
+        return handles().get(() -> {
+            long found = segment.positions().find(start, Integer.MAX_VALUE, end, true);
+            if (found == SegmentPositions.NOWHERE) {
+                return false;
+            }
+            int from = SegmentPositions.position(found);
+            int to = from + SegmentPositions.size(found);
+            return segment.positions().batchesBelow(to).anyMatch(from, to, wanted);
+        });
     }
 
     /** The batches that a check has found for a fetch; the slice has a lease of its own. */

@@ -1,7 +1,6 @@
 package io.highwater.storage.segment;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +14,8 @@ final class SegmentPositions {
 
     private final LogFile logFile;
     private final OffsetIndex index;
+    private final HotTail hotTail;
+    private final PageCacheClock clock;
     private volatile SegmentTail tail;
 
     /** Number of truncations; each outdates {@link #recent}. */
@@ -28,7 +29,9 @@ final class SegmentPositions {
 
     private record Boundary(long offset, int position, int truncations) {}
 
-    SegmentPositions(LogFile logFile, OffsetIndex index, SegmentTail tail) {
+    SegmentPositions(LogFile logFile, OffsetIndex index, HotTail hotTail, PageCacheClock clock, SegmentTail tail) {
+        this.hotTail = hotTail;
+        this.clock = clock;
         this.logFile = logFile;
         this.index = index;
         this.tail = tail;
@@ -68,9 +71,13 @@ final class SegmentPositions {
     long find(long fetchOffset, int maxBytes, long upperBound, boolean minOneBatch) throws IOException {
         int version = truncations;
         SegmentTail t = tail;
-        int end = boundary(upperBound, t, version);
-        int start = positionOf(fetchOffset, t);
-        int size = sizeToRead(start, end, t, maxBytes, minOneBatch);
+        if (t.endPosition() == 0) {
+            return NOWHERE;
+        }
+        MappedBatches batches = batches(t);
+        int end = boundary(upperBound, t, batches, version);
+        int start = positionOf(fetchOffset, t, batches);
+        int size = sizeToRead(start, end, batches, maxBytes, minOneBatch);
         if (size == BatchScan.DAMAGED) {
             throw new CorruptRecordException(damage(fetchOffset));
         }
@@ -87,37 +94,43 @@ final class SegmentPositions {
 
     /** For the owner: the offset behind the last batch, which must exist; searched from the last index entry on. */
     long findEndOffset() throws IOException {
-        SegmentTail t = tail;
-        return BatchHeader.lastOffset(bytes(t), lastBatch(t)) + 1;
+        MappedBatches batches = batches(tail);
+        int last = lastBatch(batches);
+        return BatchHeader.lastOffset(batches.header(last), last) + 1;
     }
 
     /** For the owner: the leader epoch of the last batch, which must exist. */
     int newestLeaderEpoch() throws IOException {
-        SegmentTail t = tail;
-        return BatchHeader.leaderEpoch(bytes(t), lastBatch(t));
+        MappedBatches batches = batches(tail);
+        int last = lastBatch(batches);
+        return BatchHeader.leaderEpoch(batches.header(last), last);
     }
 
-    private int lastBatch(SegmentTail t) throws IOException {
-        int last = BatchScan.last(bytes(t), index.floorPosition(Long.MAX_VALUE), t.endPosition());
+    private int lastBatch(MappedBatches batches) throws IOException {
+        int last = BatchScan.last(batches, index.floorPosition(Long.MAX_VALUE));
         if (last < 0) {
             throw new CorruptRecordException(damage(index.lastOffset()));
         }
         return last;
     }
 
-    /** The mapped file; absolute positions below {@code t.endPosition()} may be read. */
-    ByteBuffer bytes(SegmentTail t) throws IOException {
-        return logFile.mapped(t.endPosition()).bytes();
+    /** The batches below a tail. */
+    MappedBatches batches(SegmentTail t) throws IOException {
+        return batchesBelow(t.endPosition());
     }
 
-    private int sizeToRead(int start, int end, SegmentTail t, int maxBytes, boolean minOneBatch) throws IOException {
+    MappedBatches batchesBelow(int endPosition) throws IOException {
+        return new MappedBatches(logFile, hotTail, clock, endPosition);
+    }
+
+    private int sizeToRead(int start, int end, MappedBatches batches, int maxBytes, boolean minOneBatch) throws IOException {
         if (start == BatchScan.DAMAGED || end == BatchScan.DAMAGED) {
             return BatchScan.DAMAGED;
         }
         if (start == BatchScan.NONE || start >= end) {
             return 0;
         }
-        int first = BatchScan.sizeAt(bytes(t), start, t.endPosition());
+        int first = BatchScan.sizeAt(batches, start, batches.end());
         if (first < 0) {
             return BatchScan.DAMAGED;
         }
@@ -131,11 +144,11 @@ final class SegmentPositions {
      * @param version {@link #truncations} before {@code t} was read, so that a result from an older tail is not reused
      *     after a truncation
      */
-    private int boundary(long upperBound, SegmentTail t, int version) throws IOException {
+    private int boundary(long upperBound, SegmentTail t, MappedBatches batches, int version) throws IOException {
         if (upperBound >= t.endOffset()) {
             return t.endPosition();
         }
-        int position = positionOf(upperBound, t);
+        int position = positionOf(upperBound, t, batches);
         if (position == BatchScan.NONE) {
             return t.endPosition();
         }
@@ -146,7 +159,7 @@ final class SegmentPositions {
     }
 
     /** Position of the first batch whose last offset is at least {@code offset}. */
-    private int positionOf(long offset, SegmentTail t) throws IOException {
+    private int positionOf(long offset, SegmentTail t, MappedBatches batches) throws IOException {
         if (offset == t.lastBaseOffset()) {
             return t.lastPosition();
         }
@@ -154,32 +167,31 @@ final class SegmentPositions {
         if (known != null && known.offset == offset && known.truncations == truncations) {
             return known.position;
         }
-        long entry = offset <= index.baseOffset() ? 0 : index.floorEntry(offset);
+        // The search for a hot offset stays behind the mark: older entries and batches may have left the memory.
+        HotTail.Mark hot = hotTail.beforeOffset(offset);
+        long entry = offset <= index.baseOffset() ? 0 : index.floorEntry(offset, hot);
         if (OffsetIndex.positionOf(entry) >= t.endPosition() && offset >= t.endOffset()) {
             return BatchScan.NONE; // an append indexes its batches before it publishes them
         }
-        if (t.endPosition() == 0) {
-            return BatchScan.NONE;
-        }
-        ByteBuffer bytes = bytes(t);
-        int from = OffsetIndex.positionOf(entry) == 0 ? 0 : batchOf(entry, bytes, t);
-        return from < 0 ? BatchScan.DAMAGED : BatchScan.firstEndingFrom(bytes, from, t.endPosition(), offset);
+        int first = hot == null ? 0 : hot.position();
+        int from = OffsetIndex.positionOf(entry) == 0 ? first : batchOf(entry, batches);
+        return from < 0 ? BatchScan.DAMAGED : BatchScan.firstEndingFrom(batches, from, offset);
     }
 
     /** An offset above all batches before a position, from the index; -1 if it has none that a batch confirms. */
     long offsetFrom(long position) throws IOException {
         SegmentTail t = tail;
-        long entry = index.ceilingEntry(position);
-        return OffsetIndex.positionOf(entry) >= position && batchOf(entry, bytes(t), t) >= 0
+        long entry = index.ceilingEntry(position, hotTail.beforePosition(position));
+        return OffsetIndex.positionOf(entry) >= position && batchOf(entry, batches(t)) >= 0
                 ? index.offsetOf(entry)
                 : -1;
     }
 
     /** The position of the batch with an entry's offset; negative if the entry leads to none, and so is wrong. */
-    private int batchOf(long entry, ByteBuffer bytes, SegmentTail t) {
+    private int batchOf(long entry, MappedBatches batches) throws IOException {
         long offset = index.offsetOf(entry);
-        int found = BatchScan.firstEndingFrom(bytes, OffsetIndex.positionOf(entry), t.endPosition(), offset);
-        return found >= 0 && BatchHeader.mayContain(bytes, found, offset) ? found : BatchScan.DAMAGED;
+        int found = BatchScan.firstEndingFrom(batches, OffsetIndex.positionOf(entry), offset);
+        return found >= 0 && BatchHeader.mayContain(batches.header(found), found, offset) ? found : BatchScan.DAMAGED;
     }
 
     private String damage(long offset) {

@@ -1,11 +1,11 @@
 package io.highwater.storage.segment;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.CorruptRecordException;
-import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.MutableRecordBatch;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,7 +44,7 @@ final class SegmentTimestamps {
         if (t.endPosition() == 0) {
             return -1;
         }
-        Remembered found = remember(first, t, () -> BatchHeader.maxTimestamp(positions.bytes(t), 0));
+        Remembered found = remember(first, t, () -> BatchHeader.maxTimestamp(positions.batches(t).header(0), 0));
         first = found;
         return found.timestampMs;
     }
@@ -115,10 +115,14 @@ final class SegmentTimestamps {
         if (from >= t.endPosition()) {
             return t;
         }
-        ByteBuffer bytes = positions.bytes(t);
-        int found = BatchScan.withLargestTimestamp(bytes, from, t.endPosition());
-        return found >= 0 && BatchHeader.maxTimestamp(bytes, found) > t.maxTimestampMs()
-                ? t.withLargest(BatchHeader.maxTimestamp(bytes, found), BatchHeader.lastOffset(bytes, found))
+        MappedBatches batches = positions.batches(t);
+        int found = BatchScan.withLargestTimestamp(batches, from);
+        if (found < 0) {
+            return t;
+        }
+        ByteBuffer header = batches.header(found);
+        return BatchHeader.maxTimestamp(header, found) > t.maxTimestampMs()
+                ? t.withLargest(BatchHeader.maxTimestamp(header, found), BatchHeader.lastOffset(header, found))
                 : t;
     }
 
@@ -140,13 +144,11 @@ final class SegmentTimestamps {
         if (position >= t.endPosition()) {
             return null;
         }
-        ByteBuffer rest = positions.bytes(t).slice(position, t.endPosition() - position);
-        for (MutableRecordBatch batch : BatchIterator.over(MemoryRecords.readableRecords(rest))) {
-            TimestampedOffset found = TimestampedOffset.firstIn(batch, timestampMs, startOffset);
-            if (found != null) {
-                return found;
-            }
-        }
-        return null;
+        List<TimestampedOffset> found = new ArrayList<>(1);
+        positions.batches(t).anyMatch(position, t.endPosition(), batch -> {
+            TimestampedOffset first = TimestampedOffset.firstIn(batch, timestampMs, startOffset);
+            return first != null && found.add(first);
+        });
+        return found.isEmpty() ? null : found.get(0);
     }
 }

@@ -87,7 +87,7 @@ abstract class SparseIndex {
     /** Offset of the last entry, or the base offset if there is none. */
     final long lastOffset() throws IOException {
         int entries = file.entries();
-        return entries == 0 ? baseOffset : offset(file.bytes(), entries - 1);
+        return entries == 0 ? baseOffset : offset(file.bytes(entries - 1, entries), entries - 1);
     }
 
     final long baseOffset() {

@@ -42,7 +42,7 @@ final class TimeIndex extends SparseIndex {
     /** Offset in the last entry whose timestamp is at most {@code timestampMs}; the base offset if there is none. */
     long floorOffset(long timestampMs) throws IOException {
         int entries = entries();
-        ByteBuffer bytes = file().bytes();
+        ByteBuffer bytes = file().bytes(0, entries);
         int above = firstAbove(bytes, 0, entries, timestampMs);
         return above == 0 ? baseOffset() : offset(bytes, above - 1);
     }
@@ -50,7 +50,7 @@ final class TimeIndex extends SparseIndex {
     /** Timestamp of the last entry in ms, or -1. */
     long lastTimestamp() throws IOException {
         int entries = entries();
-        return entries == 0 ? RecordBatch.NO_TIMESTAMP : timestamp(file().bytes(), entries - 1);
+        return entries == 0 ? RecordBatch.NO_TIMESTAMP : timestamp(file().bytes(entries - 1, entries), entries - 1);
     }
 
     /**
@@ -61,7 +61,7 @@ final class TimeIndex extends SparseIndex {
      */
     void maybeAppend(long timestampMs, long offset, boolean forced) throws IOException {
         int entries = entries();
-        ByteBuffer bytes = file().bytes();
+        ByteBuffer bytes = file().bytes(entries - 1, entries + 1);
         long last = entries == 0 ? RecordBatch.NO_TIMESTAMP : timestamp(bytes, entries - 1);
         if (timestampMs <= last) {
             return;
@@ -79,8 +79,8 @@ final class TimeIndex extends SparseIndex {
 
     @Override
     int entriesBelow(long offset) throws IOException {
-        ByteBuffer bytes = file().bytes();
         int entries = entries();
+        ByteBuffer bytes = file().bytes(0, entries);
         while (entries > 0 && offset(bytes, entries - 1) >= offset) {
             entries--;
         }
@@ -90,7 +90,7 @@ final class TimeIndex extends SparseIndex {
     /** The last entry for an offset below this one; timestamp -1 and the base offset if there is none. */
     TimestampedOffset lastBelow(long offset) throws IOException {
         int slot = entriesBelow(offset) - 1;
-        ByteBuffer bytes = file().bytes();
+        ByteBuffer bytes = file().bytes(slot, slot + 1);
         return slot < 0
                 ? new TimestampedOffset(RecordBatch.NO_TIMESTAMP, baseOffset(), -1)
                 : new TimestampedOffset(timestamp(bytes, slot), offset(bytes, slot), -1);

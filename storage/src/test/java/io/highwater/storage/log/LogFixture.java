@@ -1,5 +1,6 @@
 package io.highwater.storage.log;
 
+import io.highwater.storage.segment.PageCacheClock;
 import io.highwater.storage.producer.VerificationGuards;
 import io.highwater.storage.segment.AbortedTxn;
 import io.highwater.storage.segment.LogSlice;
@@ -30,8 +31,11 @@ final class LogFixture implements BackgroundTasks {
     static final TopicPartition PARTITION = new TopicPartition("orders", 0);
     static final long NOW = 1_700_000_000_000L;
 
+    /** By which written records stop being hot. */
+    long nanos;
+
     /** So small that files are closed and opened all the time. */
-    OpenSegments openSegments = new OpenSegments(2);
+    OpenSegments openSegments = new OpenSegments(2, new PageCacheClock(() -> nanos));
 
     final Path directory;
     final Map<String, String> config = new HashMap<>();

@@ -11,8 +11,8 @@ class BatchScanTest {
     void aPositionBeforeTheFileIsDamage() {
         ByteBuffer bytes = ByteBuffer.allocate(1_000);
 
-        assertThat(BatchScan.firstEndingFrom(bytes, -529_498_366, 1_000, 0)).isEqualTo(BatchScan.DAMAGED);
-        assertThat(BatchScan.firstEndingFrom(bytes, Integer.MIN_VALUE, 1_000, 0))
+        assertThat(BatchScan.sizeAt(bytes, -529_498_366, 1_000)).isEqualTo(BatchScan.DAMAGED);
+        assertThat(BatchScan.sizeAt(bytes, Integer.MIN_VALUE, 1_000))
                 .isEqualTo(BatchScan.DAMAGED);
     }
 }

@@ -62,7 +62,7 @@ class IndexPagesTest {
         index.extend(FILE_BYTES);
 
         assertThat(endOfZeros(ENTRY_BYTES)).isEqualTo(pageBytes);
-        assertThat(index.bytes().getLong(0)).isEqualTo(-1);
+        assertThat(index.bytes(0, 1).getLong(0)).isEqualTo(-1);
         index.close();
     }
 

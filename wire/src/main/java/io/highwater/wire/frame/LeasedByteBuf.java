@@ -41,6 +41,10 @@ final class LeasedByteBuf extends AbstractReferenceCountedByteBuf {
         return copy;
     }
 
+    LeasedRecords lease() {
+        return lease;
+    }
+
     /** Each transport asks for this before each write to the socket. */
     @Override
     public int readerIndex() {

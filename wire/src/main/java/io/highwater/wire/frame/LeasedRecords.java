@@ -1,5 +1,6 @@
 package io.highwater.wire.frame;
 
+import java.util.concurrent.CompletionStage;
 import io.netty.buffer.ByteBuf;
 import io.netty.util.ReferenceCounted;
 import java.io.IOException;
@@ -28,6 +29,17 @@ public final class LeasedRecords implements BaseRecords {
     private final Runnable release;
     private final AtomicBoolean released = new AtomicBoolean();
     private BooleanSupplier isTruncated = () -> false;
+
+    private @Nullable Pages pages;
+
+    /** The memory behind a view of a mapped file, which the system may take away while a response waits. */
+    public interface Pages {
+        /** Whether so many bytes from an index of the records on can be read without waiting for a disk. */
+        boolean areInMemory(int index, int length);
+
+        /** Brings them back, on another thread. */
+        CompletionStage<?> load(int index, int length);
+    }
 
     private LeasedRecords(
             @Nullable ByteBuffer view, @Nullable FileChannel file, long filePosition, int sizeBytes, Runnable release) {
@@ -65,6 +77,28 @@ public final class LeasedRecords implements BaseRecords {
     public LeasedRecords unlessTruncated(BooleanSupplier condition) {
         isTruncated = condition;
         return this;
+    }
+
+    /** They are in a mapped file; see {@link #reload}. Call it before they are shared. */
+    public LeasedRecords evictable(Pages ofView) {
+        pages = ofView;
+        return this;
+    }
+
+    /**
+     * For code that is about to read the next bytes of a part of a response. If these have left the memory, it begins to
+     * load all that is unread of the part, which keeps its lease meanwhile.
+     *
+     * @return null if the bytes can be read now
+     */
+    public static @Nullable CompletionStage<?> reload(ByteBuf part, int nextBytes) {
+        Pages mapped = part instanceof LeasedByteBuf leased ? leased.lease().pages : null;
+        if (mapped == null || mapped.areInMemory(part.readerIndex(), nextBytes)) {
+            return null;
+        }
+        int index = part.readerIndex();
+        part.retain();
+        return mapped.load(index, part.writerIndex() - index).whenComplete((loaded, failure) -> part.release());
     }
 
     /** @throws UncheckedIOException see {@link #unlessTruncated} */

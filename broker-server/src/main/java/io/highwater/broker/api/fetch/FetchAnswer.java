@@ -1,5 +1,7 @@
 package io.highwater.broker.api.fetch;
 
+import io.highwater.broker.partition.Partition;
+import io.highwater.broker.api.SliceRecords;
 import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.partition.FetchOutcome;
 import io.highwater.controlplane.ClusterImage;
@@ -9,7 +11,6 @@ import io.highwater.storage.segment.AbortedTxn;
 import io.highwater.storage.segment.LogSlice;
 import io.highwater.wire.frame.DamageEndField;
 import io.highwater.wire.frame.LeasedRecords;
-import java.io.IOException;
 import java.util.List;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.message.FetchResponseData;
@@ -20,7 +21,6 @@ import org.apache.kafka.common.message.FetchResponseData.LeaderIdAndEpoch;
 import org.apache.kafka.common.message.FetchResponseData.NodeEndpoint;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.record.internal.BaseRecords;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.jspecify.annotations.Nullable;
@@ -63,7 +63,7 @@ final class FetchAnswer {
         try {
             for (PartitionFetch one : partitions) {
                 RequestedPartition of = one.wanted();
-                taken = data(of, one.outcome());
+                taken = data(one);
                 one.onTaken();
                 boolean isNews = session == null || session.tell(of, taken);
                 if (all || isNews) {
@@ -98,7 +98,9 @@ final class FetchAnswer {
         topic.partitions().add(data);
     }
 
-    private PartitionData data(RequestedPartition of, FetchOutcome outcome) {
+    private PartitionData data(PartitionFetch one) {
+        RequestedPartition of = one.wanted();
+        FetchOutcome outcome = one.outcome();
         PartitionData data = new PartitionData()
                 .setPartitionIndex(of.index())
                 .setErrorCode(wireError(outcome.error()).code())
@@ -118,22 +120,12 @@ final class FetchAnswer {
         if (request.version() >= LEADER_FROM) {
             addLeader(of, outcome.error(), data);
         }
-        try {
-            return data.setRecords(records(outcome.slice()));
-        } catch (IOException e) {
-            outcome.slice().release();
-            return data.setErrorCode(Errors.KAFKA_STORAGE_ERROR.code()).setRecords(MemoryRecords.EMPTY);
-        }
-    }
-
-    private BaseRecords records(LogSlice slice) throws IOException {
-        if (slice.isEmpty()) {
-            return MemoryRecords.EMPTY;
-        }
-        LeasedRecords records = plaintext && slice.prefersFileRegion()
-                ? LeasedRecords.file(slice.channel(), slice.position(), slice.sizeBytes(), slice::release)
-                : LeasedRecords.mapped(slice.view(), slice::release);
-        return records.unlessTruncated(slice::isTruncated);
+        Partition partition = one.lookup().partition();
+        LogSlice slice = outcome.slice();
+        return data.setRecords(
+                partition == null || slice.isEmpty()
+                        ? MemoryRecords.EMPTY
+                        : SliceRecords.of(partition, slice, 0, slice.sizeBytes(), plaintext));
     }
 
     private void addLeader(RequestedPartition of, Errors error, PartitionData data) {

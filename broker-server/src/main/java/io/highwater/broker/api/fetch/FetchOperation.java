@@ -8,7 +8,6 @@ import io.vertx.core.Promise;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -87,17 +86,11 @@ final class FetchOperation {
     }
 
     private void readPartitions(FetchRound round) {
-        if (round.mayHaveManyAborts()) {
-            after(services.searches().run(request, round::read), round, this::respondOrWait);
-        } else if (round.needsDiskWorker()) {
-            Future<Void> loaded = services.disk().run(() -> {
-                round.read(() -> false);
-                round.load();
-            });
-            after(loaded, round, this::respondOrWait);
-        } else {
-            round.read(() -> false);
+        Future<Void> read = round.readAll();
+        if (read.succeeded()) {
             respondOrWait(round);
+        } else {
+            respondAfter(read, round);
         }
     }
 
@@ -112,10 +105,8 @@ final class FetchOperation {
         if (FetchDecision.of(round.facts(hasSkipped)) == FetchDecision.WAIT) {
             round.release();
             park(round);
-        } else if (round.isInMemory()) {
+        } else {
             completeResponse(round);
-        } else { // a file that cannot be loaded becomes the error of its partition
-            after(services.disk().run(round::load).otherwiseEmpty(), round, this::completeResponse);
         }
     }
 
@@ -157,14 +148,14 @@ final class FetchOperation {
     }
 
     /** Continues on the event loop. If the work or the next step fails, so does the fetch. */
-    private void after(Future<Void> work, FetchRound round, Consumer<FetchRound> next) {
+    private void respondAfter(Future<Void> work, FetchRound round) {
         work.onComplete(done -> loop.execute(() -> {
             if (done.failed()) {
                 fail(round, done.cause());
                 return;
             }
             try {
-                next.accept(round);
+                respondOrWait(round);
             } catch (RuntimeException | InternalError e) {
                 FatalErrors.check(e);
                 fail(round, e);

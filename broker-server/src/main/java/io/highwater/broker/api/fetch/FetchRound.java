@@ -1,22 +1,24 @@
 package io.highwater.broker.api.fetch;
 
+import io.vertx.core.Future;
+import io.highwater.broker.disk.DiskWorkers;
+import io.highwater.broker.disk.ReadSequence;
+import io.highwater.broker.disk.DirectoryDisk;
 import io.highwater.broker.api.AbortSearches;
 import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.api.fetch.PartitionFetch.Status;
 import io.highwater.broker.partition.Isolation;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.replicas.PartitionLookup;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** One read of all partitions of a fetch: the first, or the one after its wait. One thread at a time. Hot. */
-final class FetchRound {
+final class FetchRound implements ReadSequence.Reader<PartitionFetch> {
     /** With more partitions, a disk worker reads them, even if all are in memory, because it takes long. */
     private static final int READ_ON_LOOP_MAX = 10_000;
 
@@ -30,8 +32,8 @@ final class FetchRound {
     private int bytesRead;
     private boolean hasSearchTimedOut;
 
-    /** Whether a disk worker has loaded the records. */
-    private boolean isLoaded;
+    /** Null unless it may have to look at many aborted transactions. */
+    private AbortSearches.@Nullable Search search;
 
     /** Finds the partitions, and reads nothing yet. */
     FetchRound(
@@ -51,25 +53,37 @@ final class FetchRound {
         }
     }
 
-    /** @param isLate once it is true, the other partitions get no records */
-    void read(BooleanSupplier isLate) {
-        int maxBytes = fetch.maxBytes();
-        for (PartitionFetch one : partitions) {
-            one.read(isLate.getAsBoolean() ? 0 : Math.max(0, maxBytes - bytesRead), bytesRead == 0);
-            bytesRead += one.outcome().slice().sizeBytes();
-            statuses.add(one.status());
+    /** Reads all partitions, and leaves their records in memory. See {@link ReadSequence#run} for the threads. */
+    Future<Void> readAll() {
+        DiskWorkers disk = fetch.services().disk();
+        if (mayHaveManyAborts()) {
+            search = fetch.services().searches().begin(fetch.request());
         }
-        hasSearchTimedOut = isLate.getAsBoolean();
+        ReadSequence.Workers workers = search != null ? search : disk::read;
+        return partitions.size() > READ_ON_LOOP_MAX
+                ? disk.submit(() -> ReadSequence.run(partitions, this, workers)).compose(read -> read)
+                : ReadSequence.run(partitions, this, workers);
     }
 
-    /** Brings the records into memory; for a disk worker. */
-    void load() throws IOException {
-        for (PartitionFetch one : partitions) {
-            if (!one.outcome().slice().hot()) {
-                one.outcome().slice().load();
-            }
+    @Override
+    public @Nullable DirectoryDisk diskFor(PartitionFetch one) {
+        Partition partition = one.lookup().partition();
+        if (partition == null || (bytesRead > 0 && bytesLeft() == 0)) {
+            return null;
         }
-        isLoaded = true;
+        return one.isCold() || (search != null && one.abortSearchSteps(1) > 0) ? partition.disk() : null;
+    }
+
+    @Override
+    public void read(PartitionFetch one) {
+        one.read(bytesLeft(), bytesRead == 0);
+        bytesRead += one.outcome().slice().sizeBytes();
+        statuses.add(one.status());
+    }
+
+    private int bytesLeft() {
+        hasSearchTimedOut |= search != null && search.isLate();
+        return hasSearchTimedOut ? 0 : Math.max(0, fetch.maxBytes() - bytesRead);
     }
 
     /** Releases the records that no response has taken. */
@@ -101,7 +115,7 @@ final class FetchRound {
                         .choose(fetch.request(), fetch.body().rackId(), partition, fetchOffset);
     }
 
-    boolean mayHaveManyAborts() {
+    private boolean mayHaveManyAborts() {
         if (fetch.isolation() != Isolation.LAST_STABLE_OFFSET) {
             return false;
         }
@@ -110,29 +124,6 @@ final class FetchRound {
             left -= partitions.get(i).abortSearchSteps(left);
         }
         return left <= 0;
-    }
-
-    /** Whether {@link #read} may take too long for an event loop. */
-    boolean needsDiskWorker() {
-        boolean needs = partitions.size() > READ_ON_LOOP_MAX;
-        for (int i = 0; i < partitions.size() && !needs; i++) {
-            needs = partitions.get(i).isCold();
-        }
-        return needs;
-    }
-
-    /** Whether an event loop can send the records without waiting for the disk. */
-    boolean isInMemory() {
-        try {
-            for (int i = 0; i < partitions.size() && !isLoaded; i++) {
-                if (!partitions.get(i).outcome().slice().hot()) {
-                    return false;
-                }
-            }
-            return true;
-        } catch (IOException e) {
-            return true; // mapping the slice for the response fails in the same way, and is handled there
-        }
     }
 
     boolean awaitsStore() {

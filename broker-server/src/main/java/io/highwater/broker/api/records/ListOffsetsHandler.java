@@ -1,5 +1,8 @@
 package io.highwater.broker.api.records;
 
+import java.util.Objects;
+import io.highwater.broker.disk.ReadSequence;
+import io.highwater.broker.disk.DirectoryDisk;
 import io.highwater.broker.api.ApiHandler;
 import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.api.LongWork;
@@ -59,58 +62,89 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequestDa
 
     @Override
     public Future<@Nullable ApiMessage> handle(ApiRequest request, ListOffsetsRequestData body) {
-        boolean mayTakeLong = PartitionsPerRequest.count(body.topics(), ListOffsetsTopic::partitions) > FEW_PARTITIONS
-                || body.topics().stream()
-                        .flatMap(topic -> topic.partitions().stream())
-                        .anyMatch(partition -> mayReadSegments(partition.timestamp()));
-        if (!mayTakeLong) {
-            return answer(request, body);
+        if (PartitionsPerRequest.count(body.topics(), ListOffsetsTopic::partitions) <= FEW_PARTITIONS) {
+            return new Answer(request, body).find();
         }
-        return queue.search(request, () -> disk.submit(() -> answer(request, body)))
+        return queue.search(request, null, () -> disk.submit(() -> new Answer(request, body).find()))
                 .compose(answer -> answer);
     }
 
-    private Future<@Nullable ApiMessage> answer(ApiRequest request, ListOffsetsRequestData body) {
-        List<CompletableFuture<?>> remoteSearches = new ArrayList<>();
-        Set<TopicPartition> duplicates = duplicates(body);
-        ListOffsetsResponseData response = new ListOffsetsResponseData();
-        for (ListOffsetsTopic topic : body.topics()) {
-            if (topic.partitions().isEmpty()) {
-                continue;
+    /** One partition of a request, and its place in the response. */
+    private record Asked(String topic, ListOffsetsPartition wanted, ListOffsetsPartitionResponse part) {}
+
+    /** The response to one request. One thread at a time. */
+    private final class Answer implements ReadSequence.Reader<Asked> {
+        private final ApiRequest request;
+        private final ListOffsetsRequestData body;
+        private final Set<TopicPartition> duplicates;
+        private final List<CompletableFuture<?>> remoteSearches = new ArrayList<>();
+        private @Nullable PartitionLookup lookup;
+
+        Answer(ApiRequest request, ListOffsetsRequestData body) {
+            this.request = request;
+            this.body = body;
+            this.duplicates = duplicates(body);
+        }
+
+        Future<@Nullable ApiMessage> find() {
+            ListOffsetsResponseData response = new ListOffsetsResponseData();
+            List<Asked> all = new ArrayList<>();
+            for (ListOffsetsTopic topic : body.topics()) {
+                if (topic.partitions().isEmpty()) {
+                    continue;
+                }
+                ListOffsetsTopicResponse answered = new ListOffsetsTopicResponse().setName(topic.name());
+                response.topics().add(answered);
+                for (ListOffsetsPartition partition : topic.partitions()) {
+                    ListOffsetsPartitionResponse part =
+                            new ListOffsetsPartitionResponse().setPartitionIndex(partition.partitionIndex());
+                    answered.partitions().add(part);
+                    all.add(new Asked(topic.name(), partition, part));
+                }
             }
-            ListOffsetsTopicResponse answered = new ListOffsetsTopicResponse().setName(topic.name());
-            response.topics().add(answered);
-            for (ListOffsetsPartition partition : topic.partitions()) {
-                if (request.client().closed().isComplete()) {
-                    return Future.succeededFuture();
-                }
-                ListOffsetsPartitionResponse part =
-                        new ListOffsetsPartitionResponse().setPartitionIndex(partition.partitionIndex());
-                answered.partitions().add(part);
-                CompletableFuture<OffsetOutcome> outcome =
-                        duplicates.contains(new TopicPartition(topic.name(), partition.partitionIndex()))
-                                ? refused(Errors.INVALID_REQUEST)
-                                : find(request.version(), body, topic.name(), partition);
-                CompletableFuture<Void> filled = outcome.thenAccept(found -> fill(part, request.version(), found));
-                if (!filled.isDone()) {
-                    remoteSearches.add(filled);
-                }
+            return ReadSequence.run(all, this, (of, work) -> queue.search(request, of, () -> disk.read(of, work)))
+                    .compose(read -> Future.fromCompletionStage(
+                            CompletableFuture.allOf(remoteSearches.toArray(CompletableFuture<?>[]::new))))
+                    .map(searched -> hasClientGone() ? null : response);
+        }
+
+        @Override
+        public @Nullable DirectoryDisk diskFor(Asked asked) {
+            // The same lookup serves the read: a replica that appears in between must not be searched on this thread.
+            lookup = partitions.lookup(asked.topic, asked.wanted.partitionIndex());
+            Partition partition = lookup.partition();
+            return partition != null && mayReadSegments(asked.wanted.timestamp()) ? partition.disk() : null;
+        }
+
+        @Override
+        public void read(Asked asked) {
+            if (hasClientGone()) {
+                return;
+            }
+            CompletableFuture<OffsetOutcome> outcome =
+                    duplicates.contains(new TopicPartition(asked.topic, asked.wanted.partitionIndex()))
+                            ? refused(Errors.INVALID_REQUEST)
+                            : findOffset(request.version(), body, Objects.requireNonNull(lookup), asked.wanted);
+            CompletableFuture<Void> filled = outcome.thenAccept(found -> fill(asked.part, request.version(), found));
+            if (!filled.isDone()) {
+                remoteSearches.add(filled);
             }
         }
-        return Future.fromCompletionStage(CompletableFuture.allOf(remoteSearches.toArray(CompletableFuture<?>[]::new)))
-                .map(response);
+
+        private boolean hasClientGone() {
+            return request.client().closed().isComplete();
+        }
     }
 
     private static CompletableFuture<OffsetOutcome> refused(Errors error) {
         return CompletableFuture.completedFuture(OffsetOutcome.refused(error));
     }
 
-    private CompletableFuture<OffsetOutcome> find(
-            short version, ListOffsetsRequestData body, String topic, ListOffsetsPartition asked) {
+    private static CompletableFuture<OffsetOutcome> findOffset(
+            short version, ListOffsetsRequestData body, PartitionLookup lookup, ListOffsetsPartition asked) {
         if (isUndefined(asked.timestamp(), version)) {
             return refused(Errors.UNSUPPORTED_VERSION);
         }
-        PartitionLookup lookup = partitions.lookup(topic, asked.partitionIndex());
         Partition partition = lookup.partition();
         if (partition == null) {
             return refused(lookup.error());

@@ -1,5 +1,8 @@
 package io.highwater.broker.api.share;
 
+import io.vertx.core.Future;
+import io.highwater.broker.disk.ReadSequence;
+import io.highwater.broker.disk.DirectoryDisk;
 import io.highwater.broker.api.AbortSearches;
 import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.coordinator.share.ShareSettings;
@@ -8,11 +11,9 @@ import io.highwater.broker.partition.Isolation;
 import io.highwater.coordination.delivery.AcquireRequest;
 import io.highwater.coordination.delivery.AcquiredRange;
 import io.highwater.storage.codec.CodecUnavailableException;
-import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
@@ -92,17 +93,15 @@ final class ShareFetchOperation {
         } else if (!mayHaveEnough && waitMs() > 0) {
             reads.forEach(SharePartitionRead::look);
             decide();
-        } else if (mayHaveManyAborts()) {
-            services.searches()
-                    .run(request, isLate -> acquire(true, isLate))
-                    .onComplete(read -> loop.execute(this::decide));
-        } else if (acquire(false, () -> false)) {
-            decide();
         } else {
-            services.broker()
-                    .disk()
-                    .submit(() -> acquire(true, () -> false))
-                    .onComplete(read -> loop.execute(this::decide));
+            AbortSearches.Search search = mayHaveManyAborts() ? services.searches().begin(request) : null;
+            Future<Void> acquired =
+                    ReadSequence.run(reads, new Attempt(search), search != null ? search : services.broker().disk()::read);
+            if (acquired.succeeded()) {
+                decide();
+            } else {
+                acquired.onComplete(read -> loop.execute(this::decide));
+            }
         }
     }
 
@@ -118,26 +117,42 @@ final class ShareFetchOperation {
         return left <= 0;
     }
 
-    /** False if a disk worker has to go on. */
-    private boolean acquire(boolean mayBlock, BooleanSupplier isLate) {
-        SecurityProtocol protocol = request.caller().securityProtocol();
-        boolean plaintext = protocol == SecurityProtocol.PLAINTEXT || protocol == SecurityProtocol.SASL_PLAINTEXT;
-        boolean awaitsStore = false;
-        for (SharePartitionRead read : reads) {
-            if (records >= wanted.maxRecords() || (bytes > 0 && (bytes >= maxBytes || isLate.getAsBoolean()))) {
-                break;
+    /** One attempt to acquire records of each partition. */
+    private final class Attempt implements ReadSequence.Reader<SharePartitionRead> {
+        private final AbortSearches.@Nullable Search search;
+        private boolean awaitsStore;
+
+        /** Whether the partition that was looked at last is read. */
+        private boolean isWanted;
+
+        Attempt(AbortSearches.@Nullable Search search) {
+            this.search = search;
+        }
+
+        @Override
+        public @Nullable DirectoryDisk diskFor(SharePartitionRead read) {
+            boolean isLate = search != null && search.isLate();
+            boolean hasEnough = records >= wanted.maxRecords() || (bytes > 0 && (bytes >= maxBytes || isLate));
+            isWanted = !hasEnough && read.acquired().isEmpty();
+            if (!isWanted) {
+                return null;
             }
-            if (!read.acquired().isEmpty()) {
-                continue;
+            read.look();
+            return search != null || read.isCold() ? read.shared().partition().disk() : null;
+        }
+
+        @Override
+        public void read(SharePartitionRead read) {
+            if (!isWanted) {
+                return;
             }
+            SecurityProtocol protocol = request.caller().securityProtocol();
+            boolean plaintext = protocol == SecurityProtocol.PLAINTEXT || protocol == SecurityProtocol.SASL_PLAINTEXT;
             AcquireRequest rest = new AcquireRequest(
                     wanted.member(), (int) (wanted.maxRecords() - records), wanted.batchSize(), wanted.wholeBatches());
             try {
-                if (!read.acquire(
-                        rest, maxBytes - bytes, bytes == 0, plaintext, mayBlock, awaitsStore || records > 0)) {
-                    return false;
-                }
-            } catch (IOException | RuntimeException e) {
+                read.acquire(rest, maxBytes - bytes, bytes == 0, plaintext, awaitsStore || records > 0);
+            } catch (RuntimeException e) {
                 LOG.warn(
                         "[{}] share group {} cannot read",
                         read.shared().partition().topicPartition(),
@@ -152,7 +167,6 @@ final class ShareFetchOperation {
             bytes += read.records().sizeInBytes();
             awaitsStore |= read.awaitsStore();
         }
-        return true;
     }
 
     private void decide() {

@@ -1,5 +1,6 @@
 package io.highwater.broker.api.share;
 
+import io.highwater.broker.api.SliceRecords;
 import io.highwater.broker.coordinator.share.SharePartition;
 import io.highwater.broker.coordinator.share.ShareSettings;
 import io.highwater.broker.partition.FetchOutcome;
@@ -13,7 +14,6 @@ import io.highwater.coordination.delivery.InFlightRecords;
 import io.highwater.coordination.share.SharePartitionId;
 import io.highwater.storage.segment.LogSlice;
 import io.highwater.wire.frame.LeasedRecords;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
@@ -62,28 +62,17 @@ final class SharePartitionRead {
     }
 
     /**
-     * Acquires what there is. Another member may be faster; then it gets later records, or none.
+     * Acquires what there is at the offset of the last {@link #look}. Another member may be faster; then it gets later
+     * records, or none. Waits for the disk if that offset {@link #isCold}.
      *
      * @param minOneBatch whether to exceed {@code maxBytes} for the first batch
      * @param plaintext whether the kernel can send from the file
      * @param isOptional whether the fetch has or awaits other records, so that a download can be put off
-     * @return false if that would wait for the disk, and it may not
      */
-    boolean acquire(
-            AcquireRequest wanted,
-            int maxBytes,
-            boolean minOneBatch,
-            boolean plaintext,
-            boolean mayBlock,
-            boolean isOptional)
-            throws IOException {
-        look();
+    void acquire(AcquireRequest wanted, int maxBytes, boolean minOneBatch, boolean plaintext, boolean isOptional) {
         Partition partition = shared.partition();
         if (fetchOffset == InFlightRecords.NONE) {
-            return true;
-        }
-        if (!mayBlock && partition.reads().isCold(fetchOffset, settings.isolation())) {
-            return false;
+            return;
         }
         FetchOutcome outcome = fetch(
                 partition,
@@ -101,23 +90,21 @@ final class SharePartitionRead {
         if (slice.isEmpty()) {
             onNothingRead(outcome);
             endRemoteRead(0);
-            return true;
+            return;
         }
         try {
-            if (!slice.hot()) {
-                if (!mayBlock) {
-                    return false;
-                }
-                slice.load();
-            }
             take(wanted, outcome, plaintext);
-            return true;
         } finally {
             endRemoteRead(records.sizeInBytes());
             if (acquired.isEmpty()) {
                 slice.release();
             }
         }
+    }
+
+    boolean isCold() {
+        return fetchOffset != InFlightRecords.NONE
+                && shared.partition().reads().isCold(fetchOffset, settings.isolation());
     }
 
     private void endRemoteRead(int takenBytes) {
@@ -177,7 +164,7 @@ final class SharePartitionRead {
         }
     }
 
-    private void take(AcquireRequest wanted, FetchOutcome outcome, boolean plaintext) throws IOException {
+    private void take(AcquireRequest wanted, FetchOutcome outcome, boolean plaintext) {
         LogSlice slice = outcome.slice();
         ByteBuffer view = slice.view();
         SliceBatches batches = new SliceBatches(view, outcome.highWatermark(), outcome.aborted());
@@ -190,10 +177,7 @@ final class SharePartitionRead {
         }
         int from = batches.startOfBatch(taken.get(0).firstOffset());
         int sizeBytes = batches.endOfBatch(taken.get(taken.size() - 1).lastOffset()) - from;
-        LeasedRecords leased = plaintext && slice.prefersFileRegion() && sizeBytes >= LogSlice.FILE_REGION_MIN_BYTES
-                ? LeasedRecords.file(slice.channel(), (long) slice.position() + from, sizeBytes, slice::release)
-                : LeasedRecords.mapped(view.slice(view.position() + from, sizeBytes), slice::release);
-        records = leased.unlessTruncated(slice::isTruncated);
+        records = SliceRecords.of(shared.partition(), slice, from, sizeBytes, plaintext);
         acquired = taken;
         shared.partition().traffic().fetched(sizeBytes);
     }

@@ -1,5 +1,6 @@
 package io.highwater.broker.coordinator.share;
 
+import io.highwater.broker.disk.DiskWorkers.Lane;
 import io.highwater.broker.disk.DiskWorkers;
 import io.highwater.broker.disk.Turns;
 import io.highwater.broker.partition.Partition;
@@ -89,7 +90,7 @@ public final class DeadLetterQueue {
                         .thenCompose(topic -> send(group, source, letters, topic));
         return turns.run(
                         group,
-                        () -> disk.submit(send)
+                        () -> disk.submit(Lane.READ, source.disk(), send)
                                 .toCompletionStage()
                                 .toCompletableFuture()
                                 .thenCompose(sent -> sent))

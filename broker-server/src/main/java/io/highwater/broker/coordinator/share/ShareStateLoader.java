@@ -56,8 +56,8 @@ final class ShareStateLoader {
     /** The offset is stored before any delivery. Otherwise the next leader would choose a later one, and skip records. */
     @SuppressWarnings("FutureReturnValueIgnored") // thenCompose uses the inner future
     private CompletableFuture<ShareState> begin(int stateEpoch) {
-        return services.disk()
-                .submit(this::chooseStartOffset)
+        return partition
+                .onReader(this::chooseStartOffset)
                 .toCompletionStage()
                 .toCompletableFuture()
                 .thenCompose(chosen -> chosen)

@@ -157,6 +157,7 @@ class RestingFetchesTest {
         Leader(Path directory, int minBytes) throws Exception {
             this.minBytes = minBytes;
             node = new TestNode(directory);
+            node.readAtOnce();
             topic = node.create("orders", PARTITIONS);
             MemoryBudget memory = MemoryBudget.ofProcess();
             sessions = new FetchSessions(10, memory.pool(Pool.FETCH_SESSIONS), node.clock::monotonicMs);

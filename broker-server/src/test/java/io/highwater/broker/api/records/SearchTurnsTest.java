@@ -3,6 +3,8 @@ package io.highwater.broker.api.records;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.highwater.broker.disk.DiskWorkers.Lane;
+import io.highwater.broker.disk.DirectoryDisk;
 import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.api.Client;
 import io.highwater.broker.api.LongWork;
@@ -24,7 +26,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Searches by timestamp, while the only disk worker is busy. */
+/** Searches by timestamp, while the only reader of their log directory is busy. */
 class SearchTurnsTest {
     @Test
     void aFewSearchesAreAtTheDiskAndNoneIsMadeAfterItsClientHasGone(@TempDir Path directory) throws Exception {
@@ -35,7 +37,9 @@ class SearchTurnsTest {
                 DiskWorkers disk = new DiskWorkers(1);
                 LongWork queue = new LongWork(MemoryBudget.ofProcess(), ms -> neverRuns -> {})) {
             ListOffsetsHandler handler = new ListOffsetsHandler(node.partitions, disk, queue);
-            disk.submit(() -> busy.complete(true) && free.get(1, TimeUnit.MINUTES));
+            node.create("t", 1);
+            DirectoryDisk directoryDisk = node.partitions.lookup("t", 0).partition().disk();
+            disk.submit(Lane.READ, directoryDisk, () -> busy.complete(true) && free.get(1, TimeUnit.MINUTES));
             busy.get(1, TimeUnit.MINUTES);
             Client client = Requests.client("one", "PLAINTEXT", Authorizer.ALLOWS_EVERYTHING, closed.future());
             var body = new ListOffsetsRequestData()

@@ -1,5 +1,6 @@
 package io.highwater.broker.replicas.recovery.sweep;
 
+import io.highwater.broker.disk.DirectoryDisk;
 import io.highwater.broker.disk.DiskWorkers;
 import io.highwater.broker.time.Clock;
 import io.vertx.core.Promise;
@@ -120,7 +121,7 @@ final class NodeTasks extends DiskWorkers {
     }
 
     @Override
-    public <T> io.vertx.core.Future<T> append(Callable<T> work) {
+    public <T> io.vertx.core.Future<T> submit(Lane lane, DirectoryDisk disk, Callable<T> work) {
         return submit(work);
     }
 

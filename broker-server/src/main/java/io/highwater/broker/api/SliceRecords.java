@@ -1,0 +1,41 @@
+package io.highwater.broker.api;
+
+import io.highwater.broker.partition.Partition;
+import io.highwater.storage.segment.LogSlice;
+import io.highwater.wire.frame.LeasedRecords;
+import java.util.concurrent.CompletionStage;
+
+/** Makes the records of a response from a slice of a log. Hot. */
+public final class SliceRecords {
+    private SliceRecords() {}
+
+    /**
+     * So many bytes of the slice, from an index on. They take over its lease.
+     *
+     * @param plaintext whether the kernel can send from the file
+     */
+    public static LeasedRecords of(Partition partition, LogSlice slice, int from, int sizeBytes, boolean plaintext) {
+        LeasedRecords records = plaintext && slice.prefersFileRegion() && sizeBytes >= LogSlice.FILE_REGION_MIN_BYTES
+                ? LeasedRecords.file(slice.channel(), (long) slice.position() + from, sizeBytes, slice::release)
+                : LeasedRecords.mapped(slice.view().slice(from, sizeBytes), slice::release);
+        records.unlessTruncated(slice::isTruncated);
+        return plaintext ? records : records.evictable(new SlicePages(partition, slice, from));
+    }
+
+    private record SlicePages(Partition partition, LogSlice slice, int from) implements LeasedRecords.Pages {
+        @Override
+        public boolean areInMemory(int index, int length) {
+            return slice.isInMemory(from + index, length);
+        }
+
+        @Override
+        public CompletionStage<?> load(int index, int length) {
+            return partition
+                    .onReader(() -> {
+                        slice.load(from + index, length);
+                        return slice;
+                    })
+                    .toCompletionStage();
+        }
+    }
+}

@@ -1,0 +1,59 @@
+package io.highwater.storage.segment;
+
+import java.io.FileNotFoundException;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Brings pages of a mapped file into memory, by reading them through the file. Any thread that may wait for the disk.
+ *
+ * <p><b>No thread may wait for the disk inside an access to mapped memory.</b> The JVM can pause a thread that is in a
+ * system call, but not one that is in a page fault. The next garbage collection would wait for the disk, and all other
+ * threads with it. So only {@link MappedBatches} and {@link IndexFile} hand out mapped bytes. Both want to know which
+ * bytes will be used, and pass them through this class unless they are known to be in memory.
+ */
+final class ColdPages {
+    /** Up to this size a copy costs less than a transfer. */
+    private static final int COPIED_BYTES = 64 << 10;
+
+    /** Nobody reads it, so all threads may write it at once. */
+    private static final ByteBuffer DISCARDED = ByteBuffer.allocateDirect(COPIED_BYTES);
+
+    /** A transfer to it reads pages without copying them. On other systems it may read nothing. */
+    private static final @Nullable FileChannel NULL_DEVICE = openNullDevice();
+
+    private ColdPages() {}
+
+    /**
+     * Waits until the bytes from {@code start} up to {@code end} (exclusive) are in memory.
+     *
+     * @return {@code end}, or less if the file ends before it
+     */
+    static int load(FileChannel file, int start, int end) throws IOException {
+        int position = start;
+        while (position < end) {
+            int left = end - position;
+            long read = NULL_DEVICE != null && left > COPIED_BYTES
+                    ? file.transferTo(position, left, NULL_DEVICE)
+                    : file.read(DISCARDED.slice(0, Math.min(left, COPIED_BYTES)), position);
+            if (read <= 0) {
+                break;
+            }
+            position += (int) read;
+        }
+        return position;
+    }
+
+    private static @Nullable FileChannel openNullDevice() {
+        try {
+            return "Linux".equals(System.getProperty("os.name"))
+                    ? new FileOutputStream("/dev/null").getChannel()
+                    : null;
+        } catch (FileNotFoundException e) {
+            return null; // the bytes are copied instead
+        }
+    }
+}
