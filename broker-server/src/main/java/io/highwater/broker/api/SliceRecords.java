@@ -1,6 +1,8 @@
 package io.highwater.broker.api;
 
-import io.highwater.broker.partition.Partition;
+import java.util.function.Function;
+import java.util.concurrent.Callable;
+import io.vertx.core.Future;
 import io.highwater.storage.segment.LogSlice;
 import io.highwater.wire.frame.LeasedRecords;
 import java.util.concurrent.CompletionStage;
@@ -13,16 +15,18 @@ public final class SliceRecords {
      * So many bytes of the slice, from an index on. They take over its lease.
      *
      * @param plaintext whether the kernel can send from the file
+     * @param onReader runs work that may wait for the disk of the slice
      */
-    public static LeasedRecords of(Partition partition, LogSlice slice, int from, int sizeBytes, boolean plaintext) {
+    public static LeasedRecords of(
+            LogSlice slice, int from, int sizeBytes, boolean plaintext, Function<Callable<?>, Future<?>> onReader) {
         LeasedRecords records = plaintext && slice.prefersFileRegion() && sizeBytes >= LogSlice.FILE_REGION_MIN_BYTES
                 ? LeasedRecords.file(slice.channel(), (long) slice.position() + from, sizeBytes, slice::release)
                 : LeasedRecords.mapped(slice.view().slice(from, sizeBytes), slice::release);
         records.unlessTruncated(slice::isTruncated);
-        return plaintext ? records : records.evictable(new SlicePages(partition, slice, from));
+        return plaintext ? records : records.evictable(new SlicePages(slice, from, onReader));
     }
 
-    private record SlicePages(Partition partition, LogSlice slice, int from) implements LeasedRecords.Pages {
+    private record SlicePages(LogSlice slice, int from, Function<Callable<?>, Future<?>> onReader) implements LeasedRecords.Pages {
         @Override
         public boolean areInMemory(int index, int length) {
             return slice.isInMemory(from + index, length);
@@ -30,8 +34,8 @@ public final class SliceRecords {
 
         @Override
         public CompletionStage<?> load(int index, int length) {
-            return partition
-                    .onReader(() -> {
+            return onReader
+                    .apply(() -> {
                         slice.load(from + index, length);
                         return slice;
                     })

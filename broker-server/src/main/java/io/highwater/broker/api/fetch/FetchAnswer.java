@@ -125,7 +125,7 @@ final class FetchAnswer {
         return data.setRecords(
                 partition == null || slice.isEmpty()
                         ? MemoryRecords.EMPTY
-                        : SliceRecords.of(partition, slice, 0, slice.sizeBytes(), plaintext));
+                        : SliceRecords.of(slice, 0, slice.sizeBytes(), plaintext, partition::onReader));
     }
 
     private void addLeader(RequestedPartition of, Errors error, PartitionData data) {

@@ -177,7 +177,7 @@ final class SharePartitionRead {
         }
         int from = batches.startOfBatch(taken.get(0).firstOffset());
         int sizeBytes = batches.endOfBatch(taken.get(taken.size() - 1).lastOffset()) - from;
-        records = SliceRecords.of(shared.partition(), slice, from, sizeBytes, plaintext);
+        records = SliceRecords.of(slice, from, sizeBytes, plaintext, shared.partition()::onReader);
         acquired = taken;
         shared.partition().traffic().fetched(sizeBytes);
     }
