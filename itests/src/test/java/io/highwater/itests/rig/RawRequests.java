@@ -24,12 +24,18 @@ public final class RawRequests {
 
     /** The same for any listener. */
     public static <R extends AbstractResponse> R ask(String address, AbstractRequest request, Class<R> answerType) {
+        return ask(address, request, answerType, TIMEOUT_MS);
+    }
+
+    /** The same for a response that may take long. */
+    public static <R extends AbstractResponse> R ask(
+            String address, AbstractRequest request, Class<R> answerType, int timeoutMs) {
         int colon = address.lastIndexOf(':');
         String host = address.substring(0, colon);
         int port = Integer.parseInt(address.substring(colon + 1));
         RequestHeader header = new RequestHeader(request.apiKey(), request.version(), "raw", 1);
         try (Socket socket = new Socket(host, port)) {
-            socket.setSoTimeout(TIMEOUT_MS);
+            socket.setSoTimeout(timeoutMs);
             ByteBuffer frame = request.serializeWithHeader(header);
             DataOutputStream out = new DataOutputStream(socket.getOutputStream());
             out.writeInt(frame.remaining());
