@@ -1,8 +1,8 @@
 package io.highwater.broker.api;
 
-import io.highwater.broker.disk.ReadSequence;
 import io.highwater.broker.disk.DirectoryDisk;
 import io.highwater.broker.disk.DiskWorkers;
+import io.highwater.broker.disk.ReadSequence;
 import io.vertx.core.Future;
 import java.util.concurrent.TimeUnit;
 
@@ -42,13 +42,16 @@ public final class AbortSearches {
 
         @Override
         public Future<?> run(DirectoryDisk directory, Runnable work) {
-            return queue.search(request, directory, () -> disk.read(directory, () -> {
-                if (!hasBegun) {
-                    hasBegun = true;
-                    startNanos = System.nanoTime();
-                }
-                work.run();
-            }));
+            return queue.search(
+                    request,
+                    directory,
+                    () -> disk.read(directory, () -> {
+                        if (!hasBegun) {
+                            hasBegun = true;
+                            startNanos = System.nanoTime();
+                        }
+                        work.run();
+                    }));
         }
 
         /** Whether the remaining partitions are left to the next fetch. */

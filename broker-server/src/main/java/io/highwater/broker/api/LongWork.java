@@ -1,8 +1,5 @@
 package io.highwater.broker.api;
 
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Optional;
-import java.util.Map;
 import io.highwater.broker.disk.DirectoryDisk;
 import io.highwater.broker.limits.memory.HeapBound;
 import io.highwater.broker.limits.memory.MemoryBudget;
@@ -15,8 +12,11 @@ import io.highwater.wire.frame.PreEncodedMessage;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.EnumSet;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -191,7 +191,8 @@ public final class LongWork implements AutoCloseable {
 
     /** The requests that wait for their turn. */
     public int waiting() {
-        return queue.waiting() + searches.values().stream().mapToInt(TurnQueue::waiting).sum();
+        return queue.waiting()
+                + searches.values().stream().mapToInt(TurnQueue::waiting).sum();
     }
 
     /** Stops. Does not wait for work that has begun. */

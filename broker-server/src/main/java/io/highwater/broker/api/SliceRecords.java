@@ -1,11 +1,11 @@
 package io.highwater.broker.api;
 
-import java.util.function.Function;
-import java.util.concurrent.Callable;
-import io.vertx.core.Future;
 import io.highwater.storage.segment.LogSlice;
 import io.highwater.wire.frame.LeasedRecords;
+import io.vertx.core.Future;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /** Makes the records of a response from a slice of a log. Hot. */
 public final class SliceRecords {
@@ -26,7 +26,8 @@ public final class SliceRecords {
         return plaintext ? records : records.evictable(new SlicePages(slice, from, onReader));
     }
 
-    private record SlicePages(LogSlice slice, int from, Function<Callable<?>, Future<?>> onReader) implements LeasedRecords.Pages {
+    private record SlicePages(LogSlice slice, int from, Function<Callable<?>, Future<?>> onReader)
+            implements LeasedRecords.Pages {
         @Override
         public boolean areInMemory(int index, int length) {
             return slice.isInMemory(from + index, length);
@@ -34,8 +35,7 @@ public final class SliceRecords {
 
         @Override
         public CompletionStage<?> load(int index, int length) {
-            return onReader
-                    .apply(() -> {
+            return onReader.apply(() -> {
                         slice.load(from + index, length);
                         return slice;
                     })

@@ -1,21 +1,21 @@
 package io.highwater.broker.disk;
 
-import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.EnumSet;
-import java.util.Set;
-import java.util.Map;
 import io.highwater.broker.thread.FatalErrors;
 import io.highwater.broker.thread.Threads;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.util.EnumSet;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -227,7 +227,9 @@ public class DiskWorkers implements AutoCloseable {
     /** The number of waiting tasks, including scheduled ones. */
     public int waiting() {
         return executor.getQueue().size()
-                + lanes.values().stream().mapToInt(lane -> lane.getQueue().size()).sum();
+                + lanes.values().stream()
+                        .mapToInt(lane -> lane.getQueue().size())
+                        .sum();
     }
 
     /** Accepts no more work, finishes submitted work and cancels scheduled work. Blocks. */

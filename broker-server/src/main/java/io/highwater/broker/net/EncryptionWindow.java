@@ -1,9 +1,7 @@
 package io.highwater.broker.net;
 
-import io.highwater.wire.frame.LeasedRecords;
-import java.util.concurrent.CompletionStage;
-import java.io.IOException;
 import io.highwater.broker.metrics.watch.ThreadActivity;
+import io.highwater.wire.frame.LeasedRecords;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelFuture;
@@ -11,8 +9,10 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.PendingWriteQueue;
 import io.netty.util.ReferenceCountUtil;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.ClosedChannelException;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**

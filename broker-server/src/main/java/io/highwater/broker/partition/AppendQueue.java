@@ -1,8 +1,8 @@
 package io.highwater.broker.partition;
 
-import io.highwater.broker.disk.DiskWorkers.Lane;
 import io.highwater.broker.disk.DirectoryDisk;
 import io.highwater.broker.disk.DiskWorkers;
+import io.highwater.broker.disk.DiskWorkers.Lane;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.Objects;
@@ -33,15 +33,16 @@ final class AppendQueue {
         Promise<Void> released = Promise.promise();
         Promise<AppendOutcome> answer = Promise.promise();
         last.getAndSet(released.future())
-                .onComplete(before -> disk.submit(Lane.APPEND, directory, append).onComplete(ran -> {
-                    if (ran.succeeded()) {
-                        ran.result().onComplete(answer);
-                    } else {
-                        answer.complete(AppendOutcome.refused(
-                                Errors.KAFKA_STORAGE_ERROR, ran.cause().getMessage()));
-                    }
-                    released.complete();
-                }));
+                .onComplete(before -> disk.submit(Lane.APPEND, directory, append)
+                        .onComplete(ran -> {
+                            if (ran.succeeded()) {
+                                ran.result().onComplete(answer);
+                            } else {
+                                answer.complete(AppendOutcome.refused(
+                                        Errors.KAFKA_STORAGE_ERROR, ran.cause().getMessage()));
+                            }
+                            released.complete();
+                        }));
         return new AppendOutcome.Queued(released.future(), answer.future());
     }
 }

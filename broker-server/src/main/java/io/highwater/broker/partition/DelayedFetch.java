@@ -1,7 +1,7 @@
 package io.highwater.broker.partition;
 
-import java.util.concurrent.Executors;
 import io.highwater.broker.time.Deadlines;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;

@@ -217,7 +217,11 @@ public final class FollowerSide {
         Response kept = response.copy();
         Future<Handled> later = worker.mustBorrow
                 ? tasks.submit(() -> appendToBorrowedLog(kept), NOT_USED)
-                : services.disk().submit(Lane.APPEND, tasks.directory().disk(), () -> shared.preparation().attempt(() -> attempt(kept)));
+                : services.disk()
+                        .submit(
+                                Lane.APPEND,
+                                tasks.directory().disk(),
+                                () -> shared.preparation().attempt(() -> attempt(kept)));
         return later.compose(result -> conclude(kept, result), this::diskFailed);
     }
 

@@ -1,9 +1,7 @@
 package io.highwater.broker.partition;
 
-import java.util.concurrent.Callable;
-import io.vertx.core.Future;
-import io.highwater.broker.disk.DiskWorkers.Lane;
 import io.highwater.broker.disk.DirectoryDisk;
+import io.highwater.broker.disk.DiskWorkers.Lane;
 import io.highwater.broker.inspection.ReplicaState;
 import io.highwater.broker.metrics.TopicTraffic;
 import io.highwater.replication.DiskHealth;
@@ -11,6 +9,8 @@ import io.highwater.replication.Leadership;
 import io.highwater.storage.log.LogSnapshot;
 import io.highwater.storage.log.PartitionLog;
 import io.highwater.storage.log.SharedLog;
+import io.vertx.core.Future;
+import java.util.concurrent.Callable;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;

@@ -1,6 +1,5 @@
 package io.highwater.broker.replicas;
 
-import io.highwater.storage.segment.PageCacheClock;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.LiveConfig;
 import io.highwater.broker.disk.DirectoryDisk;
@@ -20,6 +19,7 @@ import io.highwater.storage.dir.CleanShutdown;
 import io.highwater.storage.dir.LogDirectory;
 import io.highwater.storage.log.LogSettings;
 import io.highwater.storage.segment.OpenSegments;
+import io.highwater.storage.segment.PageCacheClock;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.io.IOException;

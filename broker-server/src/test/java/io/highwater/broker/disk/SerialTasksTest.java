@@ -2,13 +2,13 @@ package io.highwater.broker.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.concurrent.Executors;
 import io.highwater.broker.time.Clock;
-import java.nio.file.Path;
 import io.vertx.core.Future;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -26,7 +26,8 @@ class SerialTasksTest {
                     .mapToObj(i -> tasks.submit(() -> slowDisk.await(60, TimeUnit.SECONDS) && order.add(i)))
                     .toList();
 
-            disk.submit(DiskWorkers.Lane.LOG, directory, Executors.callable(slowDisk::countDown)).await(30, TimeUnit.SECONDS);
+            disk.submit(DiskWorkers.Lane.LOG, directory, Executors.callable(slowDisk::countDown))
+                    .await(30, TimeUnit.SECONDS);
 
             Future.all(all).await(30, TimeUnit.SECONDS);
             assertThat(order).containsExactly(0, 1, 2, 3);

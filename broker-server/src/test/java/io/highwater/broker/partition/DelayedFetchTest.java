@@ -14,6 +14,7 @@ import io.highwater.storage.validation.ValidationBudget;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -101,7 +102,7 @@ class DelayedFetchTest {
         assertThat(ready).as("the last segment may get more").hasValue(0);
         park(partition, 0, Isolation.HIGH_WATERMARK, 1 << 19);
 
-        assertThat(ready).hasValue(1);
+        assertThat(partition.onReader(ready::get).await()).isOne();
     }
 
     @Test
@@ -155,6 +156,27 @@ class DelayedFetchTest {
 
         assertThat(ready).hasValue(1);
         assertThat(one.delayedFetches().size() + other.delayedFetches().size()).isZero();
+    }
+
+    @Test
+    void aReaderCountsTheBytesThatAreNoLongerHotAndTheFetchWaitsOn() throws Exception {
+        Partition one = room.alone();
+        produce(one);
+        room.clock.advance(60_000);
+        int batchBytes = Batches.of(room.clock.wallMs(), "a").sizeInBytes();
+        DelayedFetch fetch = new DelayedFetch(1, 2 * batchBytes, room.clock, expired -> ready.incrementAndGet());
+        fetch.watch(one, 0, Isolation.HIGH_WATERMARK, 1 << 20);
+        fetch.park(500);
+        assertThat(one.onReader(ready::get).await()).isZero();
+        CompletableFuture<Boolean> readerIsFree = new CompletableFuture<>();
+        one.onReader(readerIsFree::join);
+
+        produce(one);
+        int beforeReader = ready.get();
+        readerIsFree.complete(true);
+
+        assertThat(beforeReader).isZero();
+        assertThat(one.onReader(ready::get).await()).isOne();
     }
 
     /** Records that nobody has told them of lie in the first partition, so that whoever looks there would come back. */

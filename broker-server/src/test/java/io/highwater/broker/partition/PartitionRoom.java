@@ -1,6 +1,5 @@
 package io.highwater.broker.partition;
 
-import io.highwater.storage.segment.PageCacheClock;
 import io.highwater.broker.disk.DirectoryDisk;
 import io.highwater.broker.disk.DiskFull;
 import io.highwater.broker.disk.DiskWorkers;
@@ -21,6 +20,7 @@ import io.highwater.storage.log.LogSettings;
 import io.highwater.storage.log.PartitionLog;
 import io.highwater.storage.log.SharedLog;
 import io.highwater.storage.segment.OpenSegments;
+import io.highwater.storage.segment.PageCacheClock;
 import io.highwater.storage.validation.BatchValidator;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,9 +1,8 @@
 package io.highwater.broker.replicas;
 
-import java.util.concurrent.Callable;
-import io.highwater.broker.disk.DirectoryDisk;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.LiveConfig;
+import io.highwater.broker.disk.DirectoryDisk;
 import io.highwater.broker.disk.DiskWorkers;
 import io.highwater.broker.limits.quota.ReplicationThrottle;
 import io.highwater.broker.limits.quota.ThrottledCopies;
@@ -47,6 +46,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;

@@ -194,12 +194,13 @@ final class TwoDiskCluster extends ProcessCluster {
                         FETCH_VERSION, 0, 1, Map.of(new TopicPartition(topic, 0), wanted))
                 .isolationLevel(isolation)
                 .build(FETCH_VERSION);
-        int sizeBytes = FetchResponse.recordsSize(RawRequests.ask(address(TESTED), request, FetchResponse.class, TIMEOUT_MS)
-                .data()
-                .responses()
-                .get(0)
-                .partitions()
-                .get(0));
+        int sizeBytes =
+                FetchResponse.recordsSize(RawRequests.ask(address(TESTED), request, FetchResponse.class, TIMEOUT_MS)
+                        .data()
+                        .responses()
+                        .get(0)
+                        .partitions()
+                        .get(0));
         assertThat(sizeBytes).as("bytes of %s", topic).isPositive();
         return sizeBytes;
     }

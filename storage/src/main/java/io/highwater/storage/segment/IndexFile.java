@@ -187,7 +187,10 @@ final class IndexFile {
             allocate(needed);
         }
         if (!isEndInMemory(mapped(), needed)) {
-            readThroughFile(startOfLastEntry(), Math.min(roundUpToPage(needed), mapped().sizeBytes()));
+            int end = Math.min(roundUpToPage(needed), mapped().sizeBytes());
+            readThroughFile(startOfLastEntry(), end);
+            // Without asking again: ZFS has a cache of its own, so the answer would stay the same.
+            loadedEnd = new LoadedEnd(startOfLastEntry(), end, System.nanoTime());
         }
     }
 

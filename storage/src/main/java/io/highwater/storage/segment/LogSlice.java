@@ -72,14 +72,7 @@ public final class LogSlice {
     /** Batches from a remote store. They have no file; {@link #release()} calls {@code release}. */
     public static LogSlice of(long fetchOffset, ByteBuffer batches, Runnable release) {
         return new LogSlice(
-                null,
-                null,
-                batches.slice().asReadOnlyBuffer(),
-                release,
-                fetchOffset,
-                -1,
-                -1,
-                batches.remaining());
+                null, null, batches.slice().asReadOnlyBuffer(), release, fetchOffset, -1, -1, batches.remaining());
     }
 
     /** The requested offset. The first batch contains it or, if none does, is the first one behind it. */

@@ -31,7 +31,9 @@ final class SegmentIndexer {
     void addLargestTimestamp(SegmentTail tail) throws IOException {
         if (tail.maxTimestampMs() > indexes.times().lastTimestamp()) {
             indexes.times().file().reserve(1);
-            indexes.times().file().rewrite(indexes.times().entries(), indexes.times().entries() + 1);
+            indexes.times()
+                    .file()
+                    .rewrite(indexes.times().entries(), indexes.times().entries() + 1);
             indexes.times().maybeAppend(tail.maxTimestampMs(), tail.maxTimestampOffset(), true);
         }
     }

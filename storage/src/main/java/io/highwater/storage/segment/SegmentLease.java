@@ -1,12 +1,12 @@
 package io.highwater.storage.segment;
 
-import org.apache.kafka.common.record.internal.RecordBatch;
-import java.util.function.Predicate;
 import io.highwater.storage.system.FileRules;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.util.List;
+import java.util.function.Predicate;
+import org.apache.kafka.common.record.internal.RecordBatch;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -123,7 +123,8 @@ final class SegmentPositions {
         return new MappedBatches(logFile, hotTail, clock, endPosition);
     }
 
-    private int sizeToRead(int start, int end, MappedBatches batches, int maxBytes, boolean minOneBatch) throws IOException {
+    private int sizeToRead(int start, int end, MappedBatches batches, int maxBytes, boolean minOneBatch)
+            throws IOException {
         if (start == BatchScan.DAMAGED || end == BatchScan.DAMAGED) {
             return BatchScan.DAMAGED;
         }

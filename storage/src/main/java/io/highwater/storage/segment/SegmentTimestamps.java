@@ -1,9 +1,9 @@
 package io.highwater.storage.segment;
 
-import java.util.ArrayList;
-import java.util.List;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +44,8 @@ final class SegmentTimestamps {
         if (t.endPosition() == 0) {
             return -1;
         }
-        Remembered found = remember(first, t, () -> BatchHeader.maxTimestamp(positions.batches(t).header(0), 0));
+        Remembered found = remember(
+                first, t, () -> BatchHeader.maxTimestamp(positions.batches(t).header(0), 0));
         first = found;
         return found.timestampMs;
     }

@@ -4,8 +4,6 @@ import static io.highwater.storage.log.LogFixture.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import org.jspecify.annotations.Nullable;
-import java.nio.file.StandardOpenOption;
 import io.highwater.harness.PageCache;
 import io.highwater.storage.segment.LogSlice;
 import io.highwater.storage.segment.PageCacheClock;
@@ -13,8 +11,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Objects;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -111,8 +111,8 @@ class ColdPagesTest {
             // The search for these has no shortcut. Whatever it reads before the new records shows as corruption.
             int oldBytes = log.inOneState(view -> Objects.requireNonNull(view.read(RECORDS, 1, RECORDS + 3, true))
                     .position());
-            try (var file = Files.newByteChannel(
-                    directory.resolve("00000000000000000000.log"), StandardOpenOption.WRITE)) {
+            try (var file =
+                    Files.newByteChannel(directory.resolve("00000000000000000000.log"), StandardOpenOption.WRITE)) {
                 file.write(ByteBuffer.allocate(oldBytes));
             }
 

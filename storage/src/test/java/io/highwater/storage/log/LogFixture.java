@@ -1,10 +1,10 @@
 package io.highwater.storage.log;
 
-import io.highwater.storage.segment.PageCacheClock;
 import io.highwater.storage.producer.VerificationGuards;
 import io.highwater.storage.segment.AbortedTxn;
 import io.highwater.storage.segment.LogSlice;
 import io.highwater.storage.segment.OpenSegments;
+import io.highwater.storage.segment.PageCacheClock;
 import io.highwater.storage.segment.TimestampedOffset;
 import io.highwater.storage.validation.BatchValidator;
 import io.highwater.storage.validation.ValidationBudget;

@@ -12,7 +12,6 @@ class BatchScanTest {
         ByteBuffer bytes = ByteBuffer.allocate(1_000);
 
         assertThat(BatchScan.sizeAt(bytes, -529_498_366, 1_000)).isEqualTo(BatchScan.DAMAGED);
-        assertThat(BatchScan.sizeAt(bytes, Integer.MIN_VALUE, 1_000))
-                .isEqualTo(BatchScan.DAMAGED);
+        assertThat(BatchScan.sizeAt(bytes, Integer.MIN_VALUE, 1_000)).isEqualTo(BatchScan.DAMAGED);
     }
 }

@@ -1,15 +1,15 @@
 package io.highwater.broker.api.fetch;
 
-import io.vertx.core.Future;
-import io.highwater.broker.disk.DiskWorkers;
-import io.highwater.broker.disk.ReadSequence;
-import io.highwater.broker.disk.DirectoryDisk;
 import io.highwater.broker.api.AbortSearches;
 import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.api.fetch.PartitionFetch.Status;
+import io.highwater.broker.disk.DirectoryDisk;
+import io.highwater.broker.disk.DiskWorkers;
+import io.highwater.broker.disk.ReadSequence;
 import io.highwater.broker.partition.Isolation;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.replicas.PartitionLookup;
+import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;

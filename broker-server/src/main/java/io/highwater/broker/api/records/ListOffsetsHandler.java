@@ -1,13 +1,12 @@
 package io.highwater.broker.api.records;
 
-import java.util.Objects;
-import io.highwater.broker.disk.ReadSequence;
-import io.highwater.broker.disk.DirectoryDisk;
 import io.highwater.broker.api.ApiHandler;
 import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.api.LongWork;
 import io.highwater.broker.api.PartitionsPerRequest;
+import io.highwater.broker.disk.DirectoryDisk;
 import io.highwater.broker.disk.DiskWorkers;
+import io.highwater.broker.disk.ReadSequence;
 import io.highwater.broker.partition.Isolation;
 import io.highwater.broker.partition.OffsetOutcome;
 import io.highwater.broker.partition.Partition;
@@ -17,6 +16,7 @@ import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.IsolationLevel;

@@ -1,16 +1,16 @@
 package io.highwater.broker.api.share;
 
-import io.vertx.core.Future;
-import io.highwater.broker.disk.ReadSequence;
-import io.highwater.broker.disk.DirectoryDisk;
 import io.highwater.broker.api.AbortSearches;
 import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.coordinator.share.ShareSettings;
+import io.highwater.broker.disk.DirectoryDisk;
+import io.highwater.broker.disk.ReadSequence;
 import io.highwater.broker.partition.DelayedFetch;
 import io.highwater.broker.partition.Isolation;
 import io.highwater.coordination.delivery.AcquireRequest;
 import io.highwater.coordination.delivery.AcquiredRange;
 import io.highwater.storage.codec.CodecUnavailableException;
+import io.vertx.core.Future;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -94,9 +94,12 @@ final class ShareFetchOperation {
             reads.forEach(SharePartitionRead::look);
             decide();
         } else {
-            AbortSearches.Search search = mayHaveManyAborts() ? services.searches().begin(request) : null;
-            Future<Void> acquired =
-                    ReadSequence.run(reads, new Attempt(search), search != null ? search : services.broker().disk()::read);
+            AbortSearches.Search search =
+                    mayHaveManyAborts() ? services.searches().begin(request) : null;
+            Future<Void> acquired = ReadSequence.run(
+                    reads,
+                    new Attempt(search),
+                    search != null ? search : services.broker().disk()::read);
             if (acquired.succeeded()) {
                 decide();
             } else {

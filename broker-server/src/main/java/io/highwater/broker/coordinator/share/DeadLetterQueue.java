@@ -1,7 +1,7 @@
 package io.highwater.broker.coordinator.share;
 
-import io.highwater.broker.disk.DiskWorkers.Lane;
 import io.highwater.broker.disk.DiskWorkers;
+import io.highwater.broker.disk.DiskWorkers.Lane;
 import io.highwater.broker.disk.Turns;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.time.Clock;

@@ -3,13 +3,13 @@ package io.highwater.broker.api.records;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.highwater.broker.disk.DiskWorkers.Lane;
-import io.highwater.broker.disk.DirectoryDisk;
 import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.api.Client;
 import io.highwater.broker.api.LongWork;
 import io.highwater.broker.api.Requests;
+import io.highwater.broker.disk.DirectoryDisk;
 import io.highwater.broker.disk.DiskWorkers;
+import io.highwater.broker.disk.DiskWorkers.Lane;
 import io.highwater.broker.limits.memory.MemoryBudget;
 import io.highwater.broker.replicas.TestNode;
 import io.highwater.controlplane.access.Authorizer;
@@ -38,7 +38,8 @@ class SearchTurnsTest {
                 LongWork queue = new LongWork(MemoryBudget.ofProcess(), ms -> neverRuns -> {})) {
             ListOffsetsHandler handler = new ListOffsetsHandler(node.partitions, disk, queue);
             node.create("t", 1);
-            DirectoryDisk directoryDisk = node.partitions.lookup("t", 0).partition().disk();
+            DirectoryDisk directoryDisk =
+                    node.partitions.lookup("t", 0).partition().disk();
             disk.submit(Lane.READ, directoryDisk, () -> busy.complete(true) && free.get(1, TimeUnit.MINUTES));
             busy.get(1, TimeUnit.MINUTES);
             Client client = Requests.client("one", "PLAINTEXT", Authorizer.ALLOWS_EVERYTHING, closed.future());
