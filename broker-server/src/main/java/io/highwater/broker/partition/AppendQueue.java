@@ -1,6 +1,8 @@
 package io.highwater.broker.partition;
 
+import io.highwater.broker.disk.DirectoryDisk;
 import io.highwater.broker.disk.DiskWorkers;
+import io.highwater.broker.disk.DiskWorkers.Lane;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.Objects;
@@ -9,15 +11,17 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * The appends of one leader that wait for new files. They run in order, and occupy one disk worker at most. A connection
+ * The appends of one leader that wait for the disk. They run in order, and occupy one disk worker at most. A connection
  * has those of one request at most. Any thread.
  */
 final class AppendQueue {
     private final DiskWorkers disk;
+    private final DirectoryDisk directory;
     private final AtomicReference<Future<?>> last = new AtomicReference<>(Future.succeededFuture());
 
-    AppendQueue(DiskWorkers disk) {
+    AppendQueue(DiskWorkers disk, DirectoryDisk directory) {
         this.disk = disk;
+        this.directory = directory;
     }
 
     boolean isEmpty() {
@@ -29,15 +33,16 @@ final class AppendQueue {
         Promise<Void> released = Promise.promise();
         Promise<AppendOutcome> answer = Promise.promise();
         last.getAndSet(released.future())
-                .onComplete(before -> disk.append(append).onComplete(ran -> {
-                    if (ran.succeeded()) {
-                        ran.result().onComplete(answer);
-                    } else {
-                        answer.complete(AppendOutcome.refused(
-                                Errors.KAFKA_STORAGE_ERROR, ran.cause().getMessage()));
-                    }
-                    released.complete();
-                }));
+                .onComplete(before -> disk.submit(Lane.APPEND, directory, append)
+                        .onComplete(ran -> {
+                            if (ran.succeeded()) {
+                                ran.result().onComplete(answer);
+                            } else {
+                                answer.complete(AppendOutcome.refused(
+                                        Errors.KAFKA_STORAGE_ERROR, ran.cause().getMessage()));
+                            }
+                            released.complete();
+                        }));
         return new AppendOutcome.Queued(released.future(), answer.future());
     }
 }

@@ -41,7 +41,7 @@ public final class DirectoryTasks implements BackgroundTasks {
     /** For a log that is about to be opened. */
     public DirectoryTasks(DiskWorkers disk, ReplicaDirectory directory) {
         this.disk = disk;
-        this.queue = new SerialTasks(disk);
+        this.queue = new SerialTasks(disk, directory.disk());
         this.directory = directory;
         SyncQueue.Log writeBacks = directory.disk().syncs().add(disk, this::writeBack);
         this.newBytes = directory.disk().writeBack().add(writeBacks::request);

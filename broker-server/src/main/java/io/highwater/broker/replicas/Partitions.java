@@ -19,6 +19,7 @@ import io.highwater.storage.dir.CleanShutdown;
 import io.highwater.storage.dir.LogDirectory;
 import io.highwater.storage.log.LogSettings;
 import io.highwater.storage.segment.OpenSegments;
+import io.highwater.storage.segment.PageCacheClock;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.io.IOException;
@@ -124,7 +125,7 @@ public final class Partitions implements ImageListener, AutoCloseable {
                 new ReplicaDescriptions(services.nodeId(), applied, placement, settings, recovery.brokerEpoch()),
                 settings,
                 new ReplicaWork(services.disk(), applier),
-                new OpenSegments(OpenSegmentLimit.of(config.current())),
+                new OpenSegments(OpenSegmentLimit.of(config.current()), new PageCacheClock(services.clock()::nanos)),
                 services,
                 new Recoveries(host, services, recovery, config, applier));
         services.metrics().disk().watchSegments(shared.openSegments()::count, shared.openSegments()::evictions);
