@@ -56,6 +56,7 @@ public final class FollowerSide {
     private final LogMaintenance maintenance;
     private final ReplicaLog facts;
     private volatile long fetcherLag = -1;
+    private volatile Future<?> copyInUse = GO_ON;
     private volatile FollowerListener listener = FollowerListener.NONE;
 
     private volatile boolean isPaused;
@@ -105,6 +106,11 @@ public final class FollowerSide {
         /** One that outlives the network's buffer. */
         Response copy() {
             return new Response(asked, answer, records.copy(), sizeBytes);
+        }
+
+        /** For an outcome, which the fetcher keeps together with all that led to it. */
+        Response withoutRecords() {
+            return new Response(asked, answer, FetchedRecords.of(MemoryRecords.EMPTY, asked.leaderEpoch()), sizeBytes);
         }
     }
 
@@ -222,7 +228,14 @@ public final class FollowerSide {
                                 Lane.APPEND,
                                 tasks.directory().disk(),
                                 () -> shared.preparation().attempt(() -> attempt(kept)));
-        return later.compose(result -> conclude(kept, result), this::diskFailed);
+        copyInUse = later;
+        Response rest = response.withoutRecords();
+        return later.compose(result -> conclude(rest, result), this::diskFailed);
+    }
+
+    /** Completes when no copy of the records of the last answer waits on the heap for a disk worker. */
+    public Future<?> copyInUse() {
+        return copyInUse;
     }
 
     private Handled attempt(Response response) {

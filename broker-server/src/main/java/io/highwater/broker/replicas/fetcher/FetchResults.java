@@ -32,6 +32,9 @@ final class FetchResults {
     private final SyncRound round;
     private final LongAdder bytes = new LongAdder();
 
+    /** Of the records that wait for disk workers. */
+    private long copiedBytes;
+
     /** @param onIdle called when the disk work of a partition has ended */
     FetchResults(
             LeaderConnector connector,
@@ -48,9 +51,9 @@ final class FetchResults {
                 connector.loop(), (followed, outcome) -> whenDone(followed, outcome, Errors.NONE), onIdle);
     }
 
-    /** Whether the next request has to wait for the syncs of the last response. */
-    boolean awaitsSyncs() {
-        return round.holdsBack();
+    /** Whether the next request has to wait for the syncs of the last response, or for appends that fill the heap. */
+    boolean awaitsDisk() {
+        return round.holdsBack() || copiedBytes > settings.responseMaxBytes() / 2;
     }
 
     /** The number of bytes of records so far. Any thread. */
@@ -94,6 +97,7 @@ final class FetchResults {
         Future<FetcherAction> outcome = followed.partition()
                 .followerSide()
                 .onAnswer(asked, LeaderAnswers.of(data), LeaderAnswers.records(data));
+        countUntil(followed.partition().followerSide().copyInUse(), sizeBytes);
         if (error == Errors.NONE) {
             followed.updateLag(data.highWatermark());
         }
@@ -107,6 +111,19 @@ final class FetchResults {
             round.add(followed, outcome);
         } else {
             whenDone(followed, outcome, error);
+        }
+    }
+
+    private void countUntil(Future<?> appended, int sizeBytes) {
+        if (!appended.isComplete()) {
+            copiedBytes += sizeBytes;
+            appended.onComplete(done -> connector.loop().execute(() -> {
+                boolean wasHeld = awaitsDisk();
+                copiedBytes -= sizeBytes;
+                if (wasHeld) {
+                    onIdle.run();
+                }
+            }));
         }
     }
 

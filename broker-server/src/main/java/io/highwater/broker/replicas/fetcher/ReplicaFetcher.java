@@ -169,7 +169,7 @@ final class ReplicaFetcher {
     private void fetchNext() {
         assert loop.inEventLoop();
         partitions.logChanges();
-        if (closed || fetching || results.awaitsSyncs()) {
+        if (closed || fetching || results.awaitsDisk()) {
             return;
         }
         long nowMs = clock.monotonicMs();

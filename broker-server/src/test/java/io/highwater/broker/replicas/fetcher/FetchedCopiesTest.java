@@ -1,0 +1,100 @@
+package io.highwater.broker.replicas.fetcher;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.highwater.broker.disk.DiskWorkers.Lane;
+import io.highwater.broker.partition.FetcherAction;
+import io.highwater.storage.log.FetchedRecords;
+import io.vertx.core.Future;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchResponseData.PartitionData;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Fetched records that need a disk worker are copied to the heap. */
+class FetchedCopiesTest extends FetchersFixture {
+    private static final String MOST_OF_A_RESPONSE = "x".repeat(6 << 20);
+
+    private final CountDownLatch diskWorks = new CountDownLatch(1);
+
+    @BeforeEach
+    void holdAppends() throws Exception {
+        follow(LEADER, EPOCH);
+        leader.nextFetch();
+        for (int i = 0; i < 2; i++) {
+            var unused = node.disk.submit(Lane.APPEND, partition.disk(), () -> diskWorks.await(30, TimeUnit.SECONDS));
+        }
+    }
+
+    @AfterEach
+    void releaseAppends() {
+        diskWorks.countDown();
+    }
+
+    @Test
+    void nothingMoreIsFetchedWhileMuchWaitsForTheDisk() throws Exception {
+        followWithAnotherTopic(node.create("others", 1).id());
+        follow(LEADER, EPOCH);
+
+        leader.answer(answer(records(0, MOST_OF_A_RESPONSE), 0));
+        await().until(() -> !partition.followerSide().copyInUse().isComplete());
+        awaitEventLoops();
+        diskWorks.countDown();
+
+        leader.nextFetch();
+        assertThat(partition.logEndOffset()).isOne();
+    }
+
+    @Test
+    void otherPartitionsGoOnWhileLittleWaits() throws Exception {
+        var others = node.create("others", 1).id();
+        followWithAnotherTopic(others);
+        follow(LEADER, EPOCH);
+
+        leader.answer(answer(records(0, "a"), 0));
+
+        assertThat(leader.nextFetch().topics())
+                .extracting(FetchRequestData.FetchTopic::topicId)
+                .containsExactly(others);
+        assertThat(partition.followerSide().copyInUse().isComplete()).isFalse();
+    }
+
+    /** The fetcher keeps the last outcome of each partition. */
+    @Test
+    void anOutcomeKeepsNoRecords() throws Exception {
+        MemoryRecords records = records(0, MOST_OF_A_RESPONSE);
+        Future<FetcherAction> outcome = partition
+                .followerSide()
+                .onAnswer(
+                        partition.followerSide().next(),
+                        LeaderAnswers.of(new PartitionData().setLogStartOffset(0).setRecords(records)),
+                        records);
+        assertThat(outcome.isComplete()).isFalse();
+        diskWorks.countDown();
+
+        assertThat(outcome.await()).isEqualTo(FetcherAction.GO_ON);
+        assertThat(bytesOfRecordsIn(outcome, 3)).isZero();
+    }
+
+    private static long bytesOfRecordsIn(Object holder, int depth) throws IllegalAccessException {
+        if (holder instanceof FetchedRecords records) {
+            return records.bytes().remaining();
+        }
+        long bytes = 0;
+        if (holder != null && depth > 0) {
+            for (Field field : holder.getClass().getDeclaredFields()) {
+                if (!Modifier.isStatic(field.getModifiers()) && field.trySetAccessible()) {
+                    bytes += bytesOfRecordsIn(field.get(holder), depth - 1);
+                }
+            }
+        }
+        return bytes;
+    }
+}
