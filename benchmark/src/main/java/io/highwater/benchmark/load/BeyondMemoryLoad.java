@@ -23,10 +23,9 @@ import org.apache.kafka.common.TopicPartition;
  * read old records, while a producer writes and a group reads the tail. A turn does all that, and ends the nodes.
  */
 public final class BeyondMemoryLoad implements MeasuredLoad {
-    /** The defaults of the first two are too large for the small heap. The group's coordinator must not be stopped. */
+    /** The default of the first is too large for the small heap. The group's coordinator must not be stopped. */
     public static final Map<String, Object> NODE_SETTINGS = Map.of(
             "log.cleaner.dedupe.buffer.size", 8 << 20,
-            "replica.fetch.max.bytes", 256 << 10,
             "offsets.topic.replication.factor", 1,
             "offsets.topic.num.partitions", 1,
             "group.initial.rebalance.delay.ms", 0);
