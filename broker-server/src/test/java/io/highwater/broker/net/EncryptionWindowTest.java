@@ -42,7 +42,7 @@ class EncryptionWindowTest implements LeasedRecords.Pages {
     void theLeaseOutlivesItsConnectionUntilTheLoadHasEnded() {
         respond();
         passedOn();
-        channel.close();
+        var unused = channel.close();
         assertThat(isReleased).isFalse();
 
         load.complete(null);
@@ -59,7 +59,7 @@ class EncryptionWindowTest implements LeasedRecords.Pages {
         channel.runPendingTasks();
 
         assertThatThrownBy(channel::checkException).hasRootCauseMessage("Input/output error");
-        channel.close();
+        var unused = channel.close();
         assertThat(isReleased).isTrue();
     }
 
@@ -72,8 +72,7 @@ class EncryptionWindowTest implements LeasedRecords.Pages {
                         .setTopic("t")
                         .setPartitions(List.of(new PartitionData().setRecords(records)))));
         var encoded = ResponseEncoder.encode(channel.alloc(), 1, (short) 1, response, (short) 12, 1 << 20);
-        encoded.parts().forEach(channel::write);
-        channel.flush();
+        channel.writeOutbound(encoded.parts().toArray());
         return encoded.sizeBytes();
     }
 
