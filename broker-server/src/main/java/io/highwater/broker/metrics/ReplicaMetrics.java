@@ -1,5 +1,6 @@
 package io.highwater.broker.metrics;
 
+import io.highwater.broker.inspection.LeaderState;
 import io.highwater.broker.inspection.ReplicaState;
 import io.highwater.replication.FollowerView;
 import java.util.Collection;
@@ -202,6 +203,13 @@ public final class ReplicaMetrics implements SeriesSource {
                 "Leader epoch that this replica knows",
                 now,
                 ReplicaState::leaderEpoch);
+        out.gauge("highwater_partition_min_isr", "On the leader: in-sync replicas that a write with acks=all needs");
+        for (ReplicaState state : now) {
+            LeaderState leader = state.asLeader();
+            if (leader != null) {
+                out.partition(state.topic(), state.partition(), leader.minInSyncReplicas());
+            }
+        }
     }
 
     private static void writeLogs(SeriesWriter out, Collection<ReplicaState> now) {

@@ -73,7 +73,16 @@ class ReplicaMetricsTest {
                                 + " 7\n")
                 .contains("kafka_server_replicafetchermanager_maxlag{clientId=\"Replica\"} 7\n")
                 .contains("kafka_server_replicamanager_partitioncount 1\n")
-                .contains("kafka_server_replicamanager_leadercount 0\n");
+                .contains("kafka_server_replicamanager_leadercount 0\n")
+                .doesNotContain("highwater_partition_min_isr{");
+    }
+
+    @Test
+    void theLeaderReportsTheMinimumOfItsIsr() {
+        show(led(3, 0, 3, 2));
+
+        assertThat(TestMetrics.scrape(metrics))
+                .contains("highwater_partition_min_isr{topic=\"orders\",partition=\"0\"} 2\n");
     }
 
     @Test
