@@ -12,16 +12,18 @@ type Json<T> = T extends string ? `${T}` : T extends object ? { [K in keyof T]: 
 /** Grafana fills in the defaults of a panel's options. */
 type Optional<T> = T extends object ? { [K in keyof T]?: Optional<T[K]> } : T;
 
-/** An override of a table's column, or of a graph's query. */
+/** An override of any option that a type of panel has for its fields. */
+type CustomProperty<T> = { [K in keyof T & string]: { id: `custom.${K}`; value: T[K] } }[keyof T & string];
+
+/** An override of a table's column, or of a graph's line. */
 type Property =
-  | { id: 'unit'; value: string }
-  | { id: 'decimals'; value: number }
+  | { id: 'unit' | 'noValue'; value: string }
+  | { id: 'decimals' | 'max'; value: number }
+  | { id: 'thresholds'; value: grafana.ThresholdsConfig }
   | { id: 'color'; value: grafana.FieldColor }
   | { id: 'mappings'; value: grafana.ValueMapping[] }
-  | { id: 'custom.axisLabel'; value: string }
-  | { id: 'custom.axisPlacement'; value: grafana.AxisPlacement }
-  | { id: 'custom.drawStyle'; value: grafana.GraphDrawStyle }
-  | { id: 'custom.cellOptions'; value: grafana.TableCellOptions };
+  | CustomProperty<timeseries.FieldConfig>
+  | CustomProperty<grafana.TableFieldOptions>;
 
 type Panel<Type, Options, Custom> = Omit<grafana.Panel, 'type' | 'options' | 'fieldConfig'> & {
   type: Type;

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * One panel of a dashboard, and how Grafana's value mappings and thresholds show its values.
@@ -14,7 +15,13 @@ import java.util.Optional;
  * @param isFolded whether its row is collapsed
  */
 record Panel(String dashboard, JsonObject json, boolean isFolded) {
+    private static final List<Panel> ALL = read();
+
     static List<Panel> all() {
+        return ALL;
+    }
+
+    private static List<Panel> read() {
         List<Panel> all = new ArrayList<>();
         Dashboards.all()
                 .forEach((file, dashboard) -> Dashboards.panels(dashboard)
@@ -22,7 +29,15 @@ record Panel(String dashboard, JsonObject json, boolean isFolded) {
                                 file.replace(".json", ""),
                                 json,
                                 !Dashboards.objects(dashboard, "panels").contains(json)))));
-        return all;
+        return List.copyOf(all);
+    }
+
+    /** By its dashboard and title, as in {@code cluster: Brokers}. */
+    static Panel named(String name) {
+        return all().stream()
+                .filter(panel -> panel.toString().equals(name))
+                .findFirst()
+                .orElseThrow(() -> new AssertionError("There is no panel " + name));
     }
 
     boolean is(String type) {
@@ -31,6 +46,42 @@ record Panel(String dashboard, JsonObject json, boolean isFolded) {
 
     List<String> queries() {
         return Dashboards.queries(json);
+    }
+
+    /** For each query, the name of its lines, in which {@code {{label}}} stands for the value of a label. */
+    List<String> legends() {
+        return Dashboards.objects(json, "targets").stream()
+                .map(target -> target.getString("legendFormat"))
+                .toList();
+    }
+
+    /** One of x, y, w and h, in units of the grid. */
+    int grid(String dimension) {
+        return json.getJsonObject("gridPos").getInteger(dimension);
+    }
+
+    /** The colour that the overrides give to the line of that name. Without one, its position decides. */
+    Optional<String> lineColor(String name) {
+        return Dashboards.objects(json.getJsonObject("fieldConfig"), "overrides").stream()
+                .filter(override -> matches(override.getJsonObject("matcher"), name))
+                .flatMap(override -> Dashboards.objects(override, "properties").stream())
+                .filter(property -> property.getString("id").equals("color"))
+                .map(property -> property.getJsonObject("value").getString("fixedColor"))
+                .reduce((earlier, later) -> later);
+    }
+
+    private static boolean matches(JsonObject matcher, String name) {
+        String wanted = matcher.getString("options");
+        return switch (matcher.getString("id")) {
+            case "byName" -> wanted.equals(name);
+            case "byRegexp" ->
+                Pattern.compile(
+                                wanted.substring(1, wanted.lastIndexOf('/')),
+                                wanted.endsWith("/i") ? Pattern.CASE_INSENSITIVE : 0)
+                        .matcher(name)
+                        .find();
+            default -> false;
+        };
     }
 
     /**

@@ -17,6 +17,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 class PanelRulesTest {
     private static final List<Panel> PANELS = Panel.all();
 
+    /** Series that come from one node only, and stand in queries beside those that come from all. */
+    private static final String COUNTED_BY_ONE = "kafka_consumergroup_";
+
     /** With a range query, a dead node would keep its last value. */
     @Test
     void tilesAndTablesShowThePresent() {
@@ -95,7 +98,7 @@ class PanelRulesTest {
     void statesAreWords() {
         assertThat(
                         using(
-                                "(brokerstate|registrationstate|current_state|current_leader|partition_leader)\\{[^}]*}(?! ==)"))
+                                "(brokerstate|registrationstate|current_state|current_leader|partition_leader)\\{[^}]*}(?! ==|\\)|\\[)"))
                 .isNotEmpty()
                 .allMatch(panel -> !panel.is("timeseries")
                         && panel.mappings().stream()
@@ -133,7 +136,7 @@ class PanelRulesTest {
                         queriesWith(
                                 "uncleanleaderelections|brokercount|offlinepartitionscount|_global|imbalancecount|partition_offline"))
                 .isNotEmpty()
-                .noneMatch(query -> has(query, "\\bsum\\b"));
+                .noneMatch(query -> has(query, "\\bsum( by \\([^)]*\\) )?\\((?!group by|" + COUNTED_BY_ONE + ")"));
     }
 
     /** The default unit also holds for the columns of labels: partition 3 would be "3 s". */
@@ -156,6 +159,7 @@ class PanelRulesTest {
     @Test
     void columnsGoFromTheWholeToItsPartsAndThenToTheValues() {
         List<String> order = List.of(
+                "where",
                 "consumergroup",
                 "topic",
                 "partition",

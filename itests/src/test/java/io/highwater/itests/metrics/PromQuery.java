@@ -87,7 +87,7 @@ public record PromQuery(String text, List<Selector> selectors, Set<String> group
         return new PromQuery(text, selectors, groupedBy);
     }
 
-    /** Descriptions of all series and labels that are missing in the scrapes. */
+    /** Descriptions of all series and labels that are missing in the scrapes, and that the query does not make. */
     public List<String> missingFrom(ScrapedSeries scraped) {
         List<String> missing = new ArrayList<>();
         Set<String> labels = new HashSet<>();
@@ -101,7 +101,7 @@ public record PromQuery(String text, List<Selector> selectors, Set<String> group
             }
         }
         groupedBy.stream()
-                .filter(label -> !labels.contains(label))
+                .filter(label -> !labels.contains(label) && !text.contains(", \"" + label + "\", "))
                 .forEach(label -> missing.add("no series has a label " + label));
         return missing.stream().map(each -> each + ", asked for by " + text).toList();
     }

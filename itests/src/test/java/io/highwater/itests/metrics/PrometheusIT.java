@@ -43,6 +43,7 @@ class PrometheusIT {
     private static final int SCRAPE_SECONDS = 5;
     private static final String DEMO = "demo";
     private static final String SINGLE = "single";
+    private static final String TROUBLES = "cluster: Troubles, now and in the last hour";
 
     /** Alerts that outlast a failure by minutes. */
     private static final Set<String> OF_THE_PAST = Set.of("IsrChurn", "RefusedIsrChanges", "PreferredReplicaImbalance");
@@ -79,19 +80,25 @@ class PrometheusIT {
                         "highwater_follower_lag_%s{job='j',instance='a',topic='t',partition='%d',follower='2'}"
                                 .formatted(unit, partition),
                         partition == 0 ? -1 : partition));
-        List<String> lines = panel("replication: " + graph).queries();
+        List<String> lines = Panel.named("replication: " + graph).queries();
 
         assertSum(series, lines.get(0), 29);
         assertSum(series, lines.get(lines.size() - 1), 1);
-        assertSum(series, "(" + panel("replication: " + table).queries().get(0) + ") < 0", -1);
+        assertSum(series, "(" + Panel.named("replication: " + table).queries().get(0) + ") < 0", -1);
     }
 
     /** While a group moves, two coordinators may report it. */
     @Test
     void theTileOfGroupsCountsEachGroupOnce() throws Exception {
-        String query = panel("groups: Groups").queries().get(0);
+        String query = Panel.named("groups: Groups").queries().get(0);
 
-        assertSum(Map.of("highwater_network_bytes_in_total{job='j'}", 7), query, 0);
+        assertSum(
+                Map.of(
+                        "kafka_server_kafkaserver_brokerstate{job='j'}", 3,
+                        "kafka_controller_kafkacontroller_activecontrollercount{job='j'}", 1,
+                        "kafka_controller_kafkacontroller_activebrokercount{job='j'}", 1),
+                query,
+                0);
         assertSum(
                 Map.of(
                         "kafka_consumergroup_members{job='j',instance='a',consumergroup='moving'}", 5,
@@ -135,6 +142,7 @@ class PrometheusIT {
             try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.address(1)))) {
                 createFragileTopics(admin);
                 withOneDead();
+                assertNoLineOfTheDeadNodeGoesOn();
                 assertHistoryAgrees();
                 awaitProgressOfAllGroups(admin);
                 withTwoDead();
@@ -142,6 +150,8 @@ class PrometheusIT {
                 assertHistoryAgrees();
                 awaitProgressOfAllGroups(admin);
             }
+            eventually(() -> assertThat(shown(TROUBLES)).containsEntry("broker 3", "was dead"));
+            assertNoNodeHasChangedItsName();
             demo.destroy();
             assertThat(demo.waitFor()).isZero();
         }
@@ -167,7 +177,7 @@ class PrometheusIT {
         single.useCertificateEndingIn(90);
 
         eventually(() -> {
-            assertThat(shown("broker: Partitions led")).isEqualTo(Map.of("1", "1"));
+            assertThat(partitionsLed()).isEqualTo(Map.of("1", 1.0));
             assertAllIsGreen();
         });
         single.stop();
@@ -198,7 +208,7 @@ class PrometheusIT {
                     .containsKeys("FetchConsumer", "FetchFollower", "EndTxn")
                     .doesNotContainKey("Fetch");
             assertThat(prometheus.query(
-                            job, panel("groups: Lag in time").queries().get(0) + " > 60"))
+                            job, Panel.named("groups: Lag in time").queries().get(0) + " > 60"))
                     .containsOnlyKeys("analytics orders");
         });
         Dashboards.everyQuery().forEach(query -> prometheus.query(job, query)); // fails if one is refused
@@ -206,9 +216,9 @@ class PrometheusIT {
         ScrapedSeries scraped = new ScrapedSeries(
                 Stream.of(1, 2, 3).map(cluster::httpPort).map(Scrape::at).toList());
         assertThat(Dashboards.everyQuery().stream()
-                        .filter(query ->
-                                !Dashboards.needsFeature(query) && !query.contains("highwater_partition_offline"))
-                        .flatMap(query -> PromQuery.parse(query).missingFrom(scraped).stream()))
+                        .filter(query -> !Dashboards.needsFeature(query))
+                        .flatMap(query -> PromQuery.parse(query).missingFrom(scraped).stream())
+                        .filter(missing -> !missing.startsWith("highwater_partition_offline does not exist")))
                 .isEmpty();
     }
 
@@ -245,15 +255,22 @@ class PrometheusIT {
 
         eventually(() -> {
             assertStates("running", "running", "dead");
-            assertThat(shown("broker: Partitions led")).containsEntry("3", "dead");
+            assertThat(partitionsLed()).containsOnlyKeys("1", "2");
+            assertThat(shown(TROUBLES)).containsEntry("broker 3", "dead");
+            assertThat(shown("replication: Leader and followers").values())
+                    .containsExactlyInAnyOrder("leader", "follower", "dead");
+            assertThat(lines("replication: In-sync replicas against their minimum"))
+                    .containsExactly(2.0, 2.0);
             assertThat(shown("kraft: Role").values()).containsExactlyInAnyOrder("leader", "following", "dead");
             assertThat(shown("kraft: Brokers by state").values()).containsExactly("active", "active", "fenced");
             assertThat(tile("cluster: Brokers serving")).isEqualTo("red 0.67");
-            assertIsrTiles(PARTITIONS + 2, PARTITIONS + 1, 1);
+            assertIsrTiles(PARTITIONS + 3, PARTITIONS + 1, 2);
+            assertPartitionsInTrouble(PARTITIONS + 3, PARTITIONS + 3, 2, 1);
             assertThat(shown("replication: Under-replicated partitions by name"))
-                    .hasSize(PARTITIONS + 2);
+                    .hasSize(PARTITIONS + 3);
             assertThat(shown("replication: Partitions at min ISR by name")).hasSize(PARTITIONS + 1);
-            assertThat(shown("replication: Partitions under min ISR by name")).isEqualTo(Map.of("0 strict", "2"));
+            assertThat(shown("replication: Partitions under min ISR by name"))
+                    .isEqualTo(Map.of("0 strict", "2", "0 single", "offline"));
             assertThat(tile("cluster: Offline partitions")).isEqualTo("red 1");
             assertThat(shown("cluster: Offline partitions by name")).isEqualTo(Map.of("0 single", "offline"));
             assertThat(shown("topics: Partitions")).containsEntry("0 single", "offline");
@@ -272,9 +289,10 @@ class PrometheusIT {
         });
     }
 
-    /** Without a quorum no ISR changes, and only the partitions of the surviving leader are counted. */
+    /** Without a quorum no ISR changes, and the partitions of the second dead leader are reported by nobody. */
     private void withTwoDead() {
-        int led = Integer.parseInt(shown("broker: Partitions led").get("1"));
+        int led = partitionsLed().get("1").intValue();
+        int offline = PARTITIONS + 3 - led;
 
         cluster.kill(2);
 
@@ -283,8 +301,10 @@ class PrometheusIT {
             assertThat(tile("cluster: Brokers serving")).isEqualTo("red 0.33");
             assertThat(tile("cluster: Active controllers")).isEqualTo("red 0");
             assertThat(tile("kraft: Nodes disagree")).isEqualTo("orange unknown");
-            assertIsrTiles(led, led - 1, 1);
-            assertThat(tile("cluster: Offline partitions")).isEqualTo("red " + (PARTITIONS + 3 - led));
+            assertThat(tile("kraft: Leader of the quorum")).isEqualTo("red none");
+            assertIsrTiles(PARTITIONS + 3, led - 1, offline + 1);
+            assertPartitionsInTrouble(PARTITIONS + 3, PARTITIONS + 3, offline + 1, offline);
+            assertThat(tile("cluster: Offline partitions")).isEqualTo("red " + offline);
             assertThat(shown("cluster: Offline partitions by name"))
                     .containsEntry("0 single", "offline")
                     .containsEntry("0 second", "leader is dead");
@@ -306,6 +326,54 @@ class PrometheusIT {
         eventually(this::assertHealthy);
     }
 
+    /** A rate outlives its node. What a leader knows of a dead follower is no value of that node. */
+    private void assertNoLineOfTheDeadNodeGoesOn() {
+        assertThat(PANELS)
+                .filteredOn(panel -> panel.is("timeseries"))
+                .allSatisfy(panel -> assertThat(queriesByNode(panel))
+                        .filteredOn(query -> query.contains("group_left (broker)") && !query.contains("follower_lag"))
+                        .allSatisfy(query -> assertThat(prometheus
+                                        .query(job, "group by (broker) (" + query + ")")
+                                        .keySet())
+                                .as("%s", panel)
+                                .isSubsetOf("1", "2")));
+    }
+
+    private void assertNoNodeHasChangedItsName() {
+        assertThat(PANELS)
+                .allSatisfy(panel -> assertThat(queriesByNode(panel))
+                        .allSatisfy(query -> assertThat(prometheus.labelValues(job, query, "broker"))
+                                .as("%s", panel)
+                                .isSubsetOf("1", "2", "3")));
+    }
+
+    private static List<String> queriesByNode(Panel panel) {
+        return IntStream.range(0, panel.queries().size())
+                .filter(index -> panel.legends().get(index).contains("{{broker}}"))
+                .mapToObj(panel.queries()::get)
+                .toList();
+    }
+
+    /** Each count includes those after it. */
+    private void assertPartitionsInTrouble(
+            double underReplicated, double atMinIsr, double underMinIsr, double offline) {
+        for (String dashboard : List.of("cluster: ", "replication: ")) {
+            assertThat(lines(dashboard + "Partitions in trouble"))
+                    .startsWith(underReplicated, atMinIsr, underMinIsr, offline);
+        }
+    }
+
+    private Map<String, Double> partitionsLed() {
+        return prometheus.query(job, Panel.named("cluster: Brokers").queries().get(1));
+    }
+
+    /** The present value of each query of a graph. */
+    private List<Double> lines(String name) {
+        return Panel.named(name).queries().stream()
+                .map(query -> prometheus.query(job, query).getOrDefault("", Double.NaN))
+                .toList();
+    }
+
     /** The newest point of the live view's charts. */
     private void assertHistoryAgrees() {
         HttpClient client = HttpClient.newHttpClient();
@@ -320,11 +388,11 @@ class PrometheusIT {
             JsonObject values = points.get(points.size() - 1).getJsonObject("values");
             int offline = values.getInteger("offline", -1);
             assertThat(tile("cluster: Offline partitions")).endsWith(" " + offline);
-            // Kafka's metric comes from leaders, so it leaves out offline partitions.
+            // The page counts an offline partition as under-replicated, but not as under min ISR.
             assertIsrTiles(
-                    values.getInteger("underReplicated") - offline,
+                    values.getInteger("underReplicated"),
                     values.getInteger("atMinIsr"),
-                    values.getInteger("underMinIsr"));
+                    values.getInteger("underMinIsr") + offline);
         });
     }
 
@@ -345,7 +413,7 @@ class PrometheusIT {
     }
 
     private void assertStates(String... byNode) {
-        assertThat(shown("broker: State").values()).containsExactly(byNode);
+        assertThat(shown("broker: Nodes").values()).containsExactly(byNode);
         assertThat(shown("cluster: Brokers").values()).containsExactly(byNode);
     }
 
@@ -371,24 +439,17 @@ class PrometheusIT {
 
     /** Colour and text of a tile with one value. */
     private String tile(String name) {
-        Panel panel = panel(name);
+        Panel panel = Panel.named(name);
         double value = prometheus.query(job, panel.queries().get(0)).getOrDefault("", Double.NaN);
         return panel.color(value) + " " + panel.text(value);
     }
 
     /** The text for each series of a panel's first query. */
     private Map<String, String> shown(String name) {
-        Panel panel = panel(name);
+        Panel panel = Panel.named(name);
         Map<String, String> shown = new TreeMap<>();
         prometheus.query(job, panel.queries().get(0)).forEach((series, value) -> shown.put(series, panel.text(value)));
         return shown;
-    }
-
-    private static Panel panel(String name) {
-        return PANELS.stream()
-                .filter(panel -> panel.toString().equals(name))
-                .findFirst()
-                .orElseThrow();
     }
 
     private List<String> firing() {

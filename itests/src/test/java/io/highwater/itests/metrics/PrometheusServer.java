@@ -108,7 +108,8 @@ public final class PrometheusServer implements AutoCloseable {
     }
 
     /**
-     * The present result of a panel's query, with all values of the variables selected. Fails if Prometheus refuses it.
+     * The present result of a panel's query, for the partition orders-0 and all values of the other variables. Fails if
+     * Prometheus refuses it.
      *
      * @return the value of each series, by the values of its labels in the order of their names, without {@code instance}
      */
@@ -124,6 +125,15 @@ public final class PrometheusServer implements AutoCloseable {
                     Double.valueOf(series.getJsonArray("value").getString(1).replace("Inf", "Infinity")));
         }
         return values;
+    }
+
+    /** The values that a label has in the lines of a query, over the last ten minutes. */
+    Set<String> labelValues(String job, String query, String label) {
+        Instant end = Instant.now().truncatedTo(ChronoUnit.MILLIS);
+        String range = "query_range?start=" + end.minus(Duration.ofMinutes(10)) + "&end=" + end + "&step=5s";
+        return Dashboards.objects(get(range + "&query=" + expression(job, query, 30, 1)), "result").stream()
+                .map(series -> series.getJsonObject("metric").getString(label, ""))
+                .collect(Collectors.toSet());
     }
 
     /**
@@ -151,7 +161,9 @@ public final class PrometheusServer implements AutoCloseable {
                 .replace("$__rate_interval", 4 * stepSeconds + "s")
                 .replace("$__range", "30m")
                 .replace("$__interval", stepSeconds + "s")
-                .replaceAll("\"\\$\\w+\"", "\".*\"");
+                .replace("$partition_of", "orders")
+                .replace("$partition", "0")
+                .replaceAll("\"\\$[a-z]+\"", "\".*\"");
         String scaled = DURATION.matcher(expression).replaceAll(found -> millisOf(found.group()) / speed + "ms");
         return URLEncoder.encode(scaled, StandardCharsets.UTF_8);
     }
