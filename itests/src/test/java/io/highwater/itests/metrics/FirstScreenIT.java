@@ -105,6 +105,7 @@ class FirstScreenIT {
         assertListed("quorum", "no active controller", "had no active controller");
     }
 
+    /** A lag is listed once it is 35 s old, so it began that much earlier. */
     @Test
     void aGrowingLagIsListedAndASteadyOneIsNot() throws Exception {
         series.put(key(1, "kafka_consumergroup_lag_sum{consumergroup='g'}"), second -> isTrouble(second) ? second : 0);
@@ -113,7 +114,7 @@ class FirstScreenIT {
         change(1, "highwater_consumergroup_lag_seconds{consumergroup='g'}", 60);
         put(1, "highwater_consumergroup_lag_seconds{consumergroup='steady'}", 150);
 
-        assertListed("group g", "lag is growing", "lag grew");
+        assertListed("group g", FIRST_SECOND - 35, "lag is growing", "lag grew");
     }
 
     /** Broker 12 still reports one of these partitions, and no node reports the other. */
@@ -142,20 +143,27 @@ class FirstScreenIT {
         assertExpectations();
     }
 
+    /** The first scrapes of broker 1 fail. */
     @Test
     void nothingIsWrongWhileTheFirstScrapesArrive() throws Exception {
         series.replaceAll((name, values) ->
                 name.contains("instance='n12'") ? values : second -> second < 30 ? ABSENT : values.apply(second));
+        series.put(key(1, "up"), second -> second < 30 ? 0 : 1);
 
+        expect("cluster: Under-replicated", 0, STEP_SECONDS, Map.of());
         expect("cluster: Offline partitions", 0, STEP_SECONDS, Map.of());
         expect(TROUBLES, 0, END_SECOND, Map.of("{where='cluster'}", code("no trouble in the last hour")));
         assertExpectations();
     }
 
     private void assertListed(String where, String now, String afterwards) throws Exception {
+        assertListed(where, FIRST_SECOND, now, afterwards);
+    }
+
+    private void assertListed(String where, int sinceSecond, String now, String afterwards) throws Exception {
         String row = "{where='" + where + "'}";
         expect(TROUBLES, 0, LAST_SECOND, Map.of(row, code(now)));
-        expect(TROUBLES, 1, LAST_SECOND, Map.of(row, FIRST_SECOND * 1000));
+        expect(TROUBLES, 1, LAST_SECOND, Map.of(row, sinceSecond * 1000));
         expect(TROUBLES, 2, LAST_SECOND, Map.of(row, 0));
         expect(TROUBLES, 0, END_SECOND, Map.of(row, code(afterwards)));
         expect(TROUBLES, 2, END_SECOND, Map.of(row, (END_SECOND - LAST_SECOND) / 60.0));
