@@ -165,6 +165,7 @@ install_for() { # STAGE
             unpack_prometheus; install_seaweedfs; install_python; install_librdkafka; install_kafkajs
             ;;
         browser) need chromium ;;
+        dashboards) need chromium npm; unpack_prometheus ;;
         samples) need kcat curl npm; install_python ;;
         release)
             need kcat jq openssl ip npm skopeo gpg curl zip unzip

@@ -1,7 +1,7 @@
 import js from "@eslint/js";
 import globals from "globals";
 
-const pages = ["**/src/main/resources/**"];
+const pages = ["**/src/main/resources/**", "grafana/draw/page/**"];
 
 export default [
   js.configs.recommended,
