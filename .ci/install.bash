@@ -96,6 +96,11 @@ install_kafkajs() {
     (cd samples/node && npm ci --no-audit --no-fund --silent)
 }
 
+# Debian 12 has version 18, which is too old for Playwright.
+install_node_20() {
+    { has npm && node -e 'process.exit(parseInt(process.versions.node) < 20 ? 1 : 0)'; } || from_conda_forge node 'nodejs>=20'
+}
+
 # Stays off the PATH, because all else runs on the JDK that is there.
 install_java_25() {
     local PATH=$PATH
@@ -165,7 +170,7 @@ install_for() { # STAGE
             unpack_prometheus; install_seaweedfs; install_python; install_librdkafka; install_kafkajs
             ;;
         browser) need chromium ;;
-        dashboards) need chromium npm; unpack_prometheus ;;
+        dashboards) need chromium; install_node_20; unpack_prometheus ;;
         samples) need kcat curl npm; install_python ;;
         release)
             need kcat jq openssl ip npm skopeo gpg curl zip unzip

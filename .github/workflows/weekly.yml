@@ -19,8 +19,8 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage: [all-lint, older-backups, all-samples, all-packages, sweeps, mutation, older-kafka, applications, takeover,
-                upgrade, foreign, coverage, measure, fuzz, soak, lifecycle, windows]
+        stage: [all-lint, older-backups, all-samples, all-packages, dashboards, sweeps, mutation, older-kafka, applications,
+                takeover, upgrade, foreign, coverage, measure, fuzz, soak, lifecycle, windows]
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
       - uses: actions/checkout@v7

@@ -22,7 +22,7 @@ const textsWith = (panel, condition) => examples(panel.texts.filter(condition).m
 
 /** Unless a table says otherwise, it is in the order of its first column, and then of a number in its second. @param {Seen} panel */
 function disorder({ table }) {
-  if (!table) return "";
+  if (!table || table.rows.length < 2) return "";
   const unknown = table.sortBy.find(({ displayName }) => !table.columns.includes(displayName));
   if (unknown) return `there is no column "${unknown.displayName}" to sort by`;
   const [first] = table.sortBy;
@@ -32,7 +32,7 @@ function disorder({ table }) {
   return at < 0 ? "" : `"${keys[at].join(" ")}" comes after "${keys[at - 1].join(" ")}"`;
 }
 
-/** Grafana's order of punctuation and case may differ from ours, so only letters and numbers count. @param {string[]} a @param {string[]} b */
+/** Names may be in the order of a dictionary or of their bytes, but numbers only in that of their values. @param {string[]} a @param {string[]} b */
 function isBefore(a, b) {
   if (a[0] === b[0]) return Number(a[1]) < Number(b[1]);
   return compareNames(a[0], b[0]) < 0 && (a[0] < b[0] || /^\d+$/.test(a[0] + b[0]));

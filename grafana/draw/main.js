@@ -122,10 +122,11 @@ await runMain(async () => {
       for (const width of options.width.map(Number)) {
         await page.setViewportSize({ width, height: LAPTOP.height });
         const query = `from=${time - RANGE_MS}&to=${time}${variables}`;
-        const panels = await page.evaluate(({ json, query, opensRows }) => globalThis.window.draw(json, query, opensRows), { json, query, opensRows });
-        const height = opensRows ? Math.max(LAPTOP.height, ...panels.map(({ bottom }) => Math.ceil(bottom) + 16)) : LAPTOP.height;
+        const height = await page.evaluate(({ json, query, opensRows }) => globalThis.window.draw(json, query, opensRows), { json, query, opensRows });
         await page.setViewportSize({ width, height });
-        await page.screenshot({ path: `${options.pictures}/${options.recording}-${dashboard}-${name}-${width}.png` });
+        const panels = await page.evaluate(() => globalThis.window.observe());
+        const clip = { x: 0, y: 0, width, height: opensRows ? height : LAPTOP.height };
+        await page.screenshot({ clip, path: `${options.pictures}/${options.recording}-${dashboard}-${name}-${width}.png` });
         views.push({ dashboard, moment, width, panels });
       }
     }

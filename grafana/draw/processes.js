@@ -7,6 +7,8 @@ import { setTimeout as pause } from "node:timers/promises";
 import { promisify } from "node:util";
 
 const MAX_START_MS = 180_000;
+/** Enough for a first build. */
+const MAX_RUN_MS = 900_000;
 const POLL_MS = 200;
 
 /** What has to be undone before this process ends, the last first. @type {(() => Promise<unknown>)[]} */
@@ -36,7 +38,9 @@ export async function runMain(work) {
 
 /** Runs a program to its end. @param {string} program @param {string[]} args @param {Record<string, string>} [variables] */
 export function run(program, args, variables) {
-  return promisify(execFile)(program, args, { env: { ...process.env, ...variables }, timeout: 2 * MAX_START_MS });
+  const result = promisify(execFile)(program, args, { env: { ...process.env, ...variables }, timeout: MAX_RUN_MS });
+  atEnd(async () => result.child.kill());
+  return result;
 }
 
 /**

@@ -129,6 +129,7 @@ const RECORDINGS = {
 await runMain(async () => {
   mkdirSync(folder, { recursive: true });
   for (const earlier of ["moments.json", "data", "nodes"]) rmSync(`${folder}/${earlier}`, { recursive: true, force: true });
+  await run(HIGHWATER, ["version"]); // builds a clone
   await RECORDINGS[name]();
   await cleanUp();
   rmSync(nodes, { recursive: true, force: true, maxRetries: 3 });

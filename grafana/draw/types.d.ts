@@ -42,7 +42,9 @@ export interface View {
 
 declare global {
   interface Window {
-    /** Draws a dashboard with the time range and the variables of a URL's query. */
-    draw(dashboard: Dashboard, query: string, opensRows: boolean): Promise<Seen[]>;
+    /** Draws a dashboard with the time range and the variables of a URL's query, and returns the height of the page. */
+    draw(dashboard: Dashboard, query: string, opensRows: boolean): Promise<number>;
+    /** Measures the panels. Chromium leaves out the rows of a table that is outside of the window. */
+    observe(): Promise<Seen[]>;
   }
 }

@@ -11,9 +11,11 @@ import { observe } from "./observe.js";
 import { sceneOf } from "./scene.js";
 import { provideServices } from "./services.js";
 
+/** @import { Panel } from "../types.js" */
+
 const MAX_DRAW_MS = 120_000;
 /** A graph is laid out in several steps, of which the libraries announce no last one. */
-const QUIET_FRAMES = 10;
+const QUIET_FRAMES = 6;
 
 const byId = (/** @type {string} */ id) => /** @type {HTMLElement} */ (document.getElementById(id));
 
@@ -31,7 +33,7 @@ async function settle(isLoaded) {
   if (quiet < QUIET_FRAMES) throw new Error(`The dashboard was not drawn within ${MAX_DRAW_MS} ms.`);
 }
 
-/** @type {{scene: import("@grafana/scenes").EmbeddedScene, panels: import("../types.js").Panel[]}} */
+/** @type {{scene: import("@grafana/scenes").EmbeddedScene, panels: Panel[], folded: Panel[]}} */
 let current;
 provideServices(() => current);
 await initPluginTranslations("dashboards");
@@ -43,23 +45,34 @@ await Promise.all(["400", "500"].map((weight) => document.fonts.load(`${weight} 
 /** @type {import("react-dom/client").Root | undefined} */
 let root;
 
+const modelOf = (/** @type {Panel} */ { id }) => sceneGraph.findByKeyAndType(current.scene, `panel-${id}`, VizPanel);
+
+/** @param {Panel} panel */
+function isLoaded(panel) {
+  const state = modelOf(panel).state.$data?.state.data?.state;
+  return !panel.targets?.length || state === LoadingState.Done || state === LoadingState.Error;
+}
+
 window.draw = async (dashboard, query, opensRows) => {
   root?.unmount();
   locationService.replace(`/?${query}`);
   const folded = dashboard.panels.flatMap((row) => row.panels ?? []);
   const panels = [...dashboard.panels.filter((panel) => panel.type !== "row"), ...(opensRows ? folded : [])];
   const scene = sceneOf(structuredClone(dashboard), opensRows);
-  current = { scene, panels };
+  current = { scene, panels, folded };
   byId("title").textContent = `Dashboards › ${dashboard.title}`;
   root = createRoot(byId("dashboard"));
   root.render(h(BrowserRouter, null, h(ThemeContext.Provider, { value: config.theme2 },
     h(PortalContainer),
     h(LocationServiceProvider, { service: locationService, children: h(UrlSyncContextProvider, { scene, children: h(scene.Component, { model: scene }) }) }))));
 
-  const models = panels.map(({ id }) => sceneGraph.findByKeyAndType(scene, `panel-${id}`, VizPanel));
-  const isLoaded = (/** @type {VizPanel} */ model) => [LoadingState.Done, LoadingState.Error].some((state) => state === model.state.$data?.state.data?.state);
-  await settle(() => models.every((model, index) => !panels[index].targets?.length || isLoaded(model)));
+  await settle(() => panels.every(isLoaded));
   const failed = scene.state.$variables?.state.variables.find(({ state }) => state.error);
   if (failed) throw new Error(`The variable ${failed.state.name} of ${dashboard.title} has failed: ${failed.state.error}`);
-  return models.map((model, index) => observe(model, panels[index], folded.includes(panels[index])));
+  return byId("window").offsetHeight;
+};
+
+window.observe = async () => {
+  await settle(() => true);
+  return current.panels.map((panel) => observe(modelOf(panel), panel, current.folded.includes(panel)));
 };

@@ -8,6 +8,8 @@ import { DRAWN } from "./panels.js";
 
 /** For rounding, in pixels. */
 const TOLERANCE = 1.5;
+/** An ellipsis replaces several letters, however little is missing. */
+const ELLIPSIS_TOLERANCE = 1 / 64;
 
 /** @param {Element} parent @param {string} selector */
 const all = (parent, selector) => [.../** @type {NodeListOf<HTMLElement>} */ (parent.querySelectorAll(selector))];
@@ -20,18 +22,19 @@ function visibility(node, panel) {
   // The box of a text is higher than its letters.
   const margin = Math.min(text.height, 1.2 * fontSize(node)) / 4;
   let { left, right, top, bottom } = panel.getBoundingClientRect();
-  let isScrolledOut = false;
+  let [isScrolledOut, hasEllipsis] = [false, false];
   for (let box = node.parentElement; box && box !== panel; box = box.parentElement) {
-    const { overflowX, overflowY } = getComputedStyle(box);
+    const { overflowX, overflowY, textOverflow, paddingRight } = getComputedStyle(box);
     if (overflowX === "visible" && !box.hasAttribute("data-tile")) continue;
     const edges = box.getBoundingClientRect();
+    hasEllipsis ||= textOverflow === "ellipsis" && text.right > edges.right - parseFloat(paddingRight) + ELLIPSIS_TOLERANCE;
     [left, right] = [Math.max(left, edges.left), Math.min(right, edges.right)];
     if (/auto|scroll/.test(overflowY)) isScrolledOut ||= text.bottom - margin > edges.top + box.clientHeight;
     else [top, bottom] = [Math.max(top, edges.top), Math.min(bottom, edges.bottom)];
   }
   if (isScrolledOut || text.left >= right || right - left <= TOLERANCE) return "hidden";
   const isWhole = text.left >= left - TOLERANCE && text.right <= right + TOLERANCE && text.top + margin >= top && text.bottom - margin <= bottom;
-  return isWhole ? "whole" : "cut";
+  return isWhole && !hasEllipsis ? "whole" : "cut";
 }
 
 /** @param {Node} node */

@@ -29,7 +29,7 @@ function gridItem(json, y) {
     hoverHeader: !title,
     menu: new scenes.VizPanelMenu({ items: [] }),
     titleItems: json.links?.length ? h(PanelChrome.TitleItem, { children: h(Icon, { name: "external-link-alt" }) }) : undefined,
-    $data: new scenes.SceneDataTransformer({ $data: runner, transformations }),
+    $data: new scenes.SceneDataTransformer({ $data: runner, transformations: /** @type {import("@grafana/data").DataTransformerConfig[]} */ (transformations) }),
   });
   return new scenes.SceneGridItem({ x: gridPos.x, y, width: gridPos.w, height: gridPos.h, body });
 }
@@ -54,6 +54,11 @@ function grid(panels, opensRows) {
   return new scenes.SceneGridLayout({ children });
 }
 
+/** It only takes room. @param {import("@grafana/data").IconName} icon @param {string} children @param {number} [width] */
+function button(icon, children, width) {
+  return new scenes.SceneReactObject({ reactNode: h(Button, { variant: "secondary", icon, children, style: { width } }) });
+}
+
 /** @param {Dashboard} dashboard @param {boolean} opensRows */
 export function sceneOf({ panels, templating, links = [] }, opensRows) {
   return new scenes.EmbeddedScene({
@@ -61,10 +66,10 @@ export function sceneOf({ panels, templating, links = [] }, opensRows) {
     $variables: new scenes.SceneVariableSet({ variables: (templating?.list ?? []).map(variable) }),
     controls: [
       new scenes.VariableValueSelectors({}),
-      ...links.map(({ title }) => new scenes.SceneReactObject({ reactNode: h(Button, { variant: "secondary", icon: "bars" }, title) })),
+      ...links.map(({ title }) => button("bars", title)),
       new scenes.SceneControlsSpacer(),
       // The time picker would show two dates. This has the width of the usual choice.
-      new scenes.SceneReactObject({ reactNode: h(Button, { variant: "secondary", icon: "clock-nine", style: { width: 250 } }, "Last 5 minutes (UTC)") }),
+      button("clock-nine", "Last 5 minutes (UTC)", 250),
       new scenes.SceneRefreshPicker({}),
     ],
     body: grid(panels, opensRows),
