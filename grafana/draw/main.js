@@ -79,7 +79,7 @@ async function record(name, folder) {
   const recorder = spawn(process.execPath, [`${HERE}record.js`, name, folder], { stdio: "inherit" });
   const ended = once(recorder, "exit");
   atEnd(() => (recorder.kill(), ended));
-  if ((await ended)[0] !== 0) throw new Error(`The recording has failed. Its logs are in ${folder}.`);
+  if ((await ended)[0] !== 0) throw new Error(`The recording has failed. The logs of Prometheus and the demo are in ${folder}.`);
 }
 
 /** Prometheus locks and changes its data, so it gets a copy. @param {string} recording */

@@ -1,6 +1,7 @@
 // record.js NAME FOLDER: lets Prometheus scrape a cluster while it goes through troubles. The folder gets Prometheus's
 // data and moments.json. It is a process of its own, because the clients of a cluster that has ended retry for ever.
-import { mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { setTimeout as pause } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { atEnd, cleanUp, run, runMain, start, startPrometheus } from "./processes.js";
@@ -14,7 +15,8 @@ const BASE_PORT = 21_092;
 const SCRAPE_INTERVAL = "5s";
 
 const [name, folder] = process.argv.slice(2);
-const nodes = `${folder}/nodes`;
+/** Legends can show this path, so its length must not depend on where the project is. */
+const nodes = mkdtempSync(`${tmpdir()}/highwater-nodes-`);
 /** @type {Moment[]} */
 const moments = [];
 
@@ -128,7 +130,8 @@ const RECORDINGS = {
 
 await runMain(async () => {
   mkdirSync(folder, { recursive: true });
-  for (const earlier of ["moments.json", "data", "nodes"]) rmSync(`${folder}/${earlier}`, { recursive: true, force: true });
+  for (const earlier of ["moments.json", "data"]) rmSync(`${folder}/${earlier}`, { recursive: true, force: true });
+  console.log(`Recording ${name}. The nodes have their logs in ${nodes}, which is deleted if all goes well.`);
   await run(HIGHWATER, ["version"]); // builds a clone
   await RECORDINGS[name]();
   await cleanUp();

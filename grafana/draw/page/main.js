@@ -56,6 +56,9 @@ function isLoaded(panel) {
 window.draw = async (dashboard, query, opensRows) => {
   root?.unmount();
   locationService.replace(`/?${query}`);
+  // For units such as "3 minutes ago", the present is the end of the time range.
+  const shift = Number(new URLSearchParams(query).get("to")) - Math.round(performance.now());
+  Date.now = () => shift + Math.round(performance.now());
   const folded = dashboard.panels.flatMap((row) => row.panels ?? []);
   const panels = [...dashboard.panels.filter((panel) => panel.type !== "row"), ...(opensRows ? folded : [])];
   const scene = sceneOf(structuredClone(dashboard), opensRows);
