@@ -62,7 +62,7 @@ function readOptions() {
       },
     }).values;
   } catch (error) {
-    throw new UsageError(/** @type {Error} */ (error).message);
+    throw new UsageError(`${/** @type {Error} */ (error).message}.`);
   }
 }
 
@@ -97,6 +97,7 @@ await runMain(async () => {
     console.log(HELP);
     return 0;
   }
+  if (!existsSync(options.dashboards)) throw new UsageError(`There is no folder ${options.dashboards}.`);
   const names = choose("dashboard", readdirSync(options.dashboards).filter((file) => file.endsWith(".json")).map((file) => basename(file, ".json")), options.dashboard);
   const moments = choose("moment", MOMENTS[choose("recording", Object.keys(MOMENTS), [options.recording])[0]], options.moment);
   if (!options.width.every((width) => /^[1-9]\d{2,3}$/.test(width))) throw new UsageError("A width is a number from 100 to 9999.");

@@ -50,7 +50,7 @@ export function run(program, args, variables) {
 export async function start(program, args, log, ready) {
   const output = openSync(log, "w");
   const child = spawn(program, args, { stdio: ["ignore", output, output] });
-  await once(child, "spawn").catch((error) => Promise.reject(new Error(`Cannot start ${program}: ${error.code}`)));
+  await once(child, "spawn").catch((error) => Promise.reject(new Error(`Cannot start ${program} (${error.code}). Is it on the PATH?`)));
   const ended = once(child, "exit");
   atEnd(() => (child.kill(), ended));
   const deadline = Date.now() + MAX_START_MS;

@@ -77,12 +77,6 @@ function tableFrame(refId, all, valueName) {
   });
 }
 
-/** Each of Prometheus's buckets includes the lower ones. @param {Series[]} buckets */
-function separateBuckets(buckets) {
-  buckets.sort((a, b) => toNumber(a.labels.le) - toNumber(b.labels.le));
-  return buckets.map((bucket, index) => ({ ...bucket, values: bucket.values.map((value, at) => value - (buckets[index - 1]?.values[at] ?? 0)) }));
-}
-
 /** @param {Query} query @param {DataQueryRequest<Query>} request */
 async function framesOf(query, request) {
   const minStep = rangeUtil.intervalToSeconds(query.interval || SCRAPE_INTERVAL);
@@ -96,7 +90,7 @@ async function framesOf(query, request) {
     const tables = request.targets.filter((target) => target.format === "table" && !target.hide);
     return all.length ? [tableFrame(query.refId, all, tables.length > 1 ? `Value #${query.refId}` : "Value")] : [];
   }
-  return (query.format === "heatmap" ? separateBuckets(all) : all).map((series) => timeFrame(query, series, step));
+  return all.map((series) => timeFrame(query, series, step));
 }
 
 /** @extends {DataSourceApi<Query>} */

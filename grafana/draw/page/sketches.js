@@ -1,6 +1,6 @@
-// Only Grafana's server has the state timeline and the heatmap. These sketches show their data with the names, words and
-// colours that Grafana's libraries give them, but say nothing about what fits.
-import { colorManipulator, dateTimeFormat, formattedValueToString, getFieldDisplayName, getValueFormat } from "@grafana/data";
+// Only Grafana's server has the state timeline. This sketch shows its data with the names, words and colours that
+// Grafana's libraries give them, but says nothing about what fits.
+import { colorManipulator, dateTimeFormat, formattedValueToString, getFieldDisplayName } from "@grafana/data";
 import { config } from "@grafana/runtime";
 import { createElement as h, Fragment } from "react";
 import { NoData } from "./panels.js";
@@ -57,22 +57,7 @@ function StateTimeline(props) {
   }));
 }
 
-/** @param {PanelProps} props */
-function Heatmap(props) {
-  const { series } = props.data;
-  const most = Math.max(1, ...series.flatMap((frame) => frame.fields[1].values));
-  const format = getValueFormat(props.options.yAxis?.unit);
-  return overTime(props, [...series].reverse().map((frame) => {
-    const bound = getFieldDisplayName(frame.fields[1], frame, series);
-    return {
-      name: Number.isFinite(Number(bound)) ? formattedValueToString(format(Number(bound))) : bound,
-      bars: barsOf(frame, (count) => ({ text: "", color: `rgba(87, 148, 242, ${count / most})` })),
-    };
-  }));
-}
-
 /** @type {Record<string, import("./panels.js").PanelType>} */
 export const SKETCHED = {
   "state-timeline": { component: StateTimeline, custom: { fillOpacity: 70 } },
-  heatmap: { component: Heatmap },
 };
