@@ -1,10 +1,10 @@
 package io.highwater.storage.segment;
 
-import java.io.FileNotFoundException;
-import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +23,8 @@ final class ColdPages {
     private static final ByteBuffer DISCARDED = ByteBuffer.allocateDirect(COPIED_BYTES);
 
     /** A transfer to it reads pages without copying them. On other systems it may read nothing. */
-    private static final @Nullable FileChannel NULL_DEVICE = openNullDevice();
+    private static final @Nullable Path NULL_DEVICE =
+            "Linux".equals(System.getProperty("os.name")) ? Path.of("/dev/null") : null;
 
     private ColdPages() {}
 
@@ -33,26 +34,27 @@ final class ColdPages {
      * @return {@code end}, or less if the file ends before it
      */
     static int load(FileChannel file, int start, int end) throws IOException {
-        int position = start;
-        while (position < end) {
-            int left = end - position;
-            long read = NULL_DEVICE != null && left > COPIED_BYTES
-                    ? file.transferTo(position, left, NULL_DEVICE)
-                    : file.read(DISCARDED.slice(0, Math.min(left, COPIED_BYTES)), position);
-            if (read <= 0) {
-                break;
+        try (FileChannel sink = end - start > COPIED_BYTES ? openNullDevice() : null) {
+            int position = start;
+            while (position < end) {
+                int left = end - position;
+                long read = sink != null
+                        ? file.transferTo(position, left, sink)
+                        : file.read(DISCARDED.slice(0, Math.min(left, COPIED_BYTES)), position);
+                if (read <= 0) {
+                    break;
+                }
+                position += (int) read;
             }
-            position += (int) read;
+            return position;
         }
-        return position;
     }
 
+    /** For one load, because an interrupt of its thread may close both channels of a transfer. */
     private static @Nullable FileChannel openNullDevice() {
         try {
-            return "Linux".equals(System.getProperty("os.name"))
-                    ? new FileOutputStream("/dev/null").getChannel()
-                    : null;
-        } catch (FileNotFoundException e) {
+            return NULL_DEVICE == null ? null : FileChannel.open(NULL_DEVICE, StandardOpenOption.WRITE);
+        } catch (IOException e) {
             return null; // the bytes are copied instead
         }
     }

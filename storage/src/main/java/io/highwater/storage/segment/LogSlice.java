@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * until {@link #release()} the bytes stay mapped and the file stays open, even if the segment is deleted. Can be read
  * from any thread, and must be released once, by any thread.
  *
- * <p>The read has brought the bytes into memory. They are available as a mapped {@link #view()} and as a region of the file, which is cheaper to send if
- * {@link #prefersFileRegion()}. Empty slices need not be released, but may be.
+ * <p>The read has brought the bytes into memory. They are available as a mapped {@link #view()} and as a region of the
+ * file, which is cheaper to send if {@link #prefersFileRegion()}. Empty slices need not be released, but may be.
  */
 public final class LogSlice {
     /** From this size on, sending a region of the file costs less CPU than sending the mapped bytes. */
