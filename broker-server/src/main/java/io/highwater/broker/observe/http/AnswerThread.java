@@ -24,6 +24,7 @@ public final class AnswerThread implements Executor, AutoCloseable {
     /** No thread yet. */
     public AnswerThread() {
         executor = Threads.timer("highwater-answers");
+        executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 
     /** Runs it soon; not if this is closed. */
@@ -77,9 +78,10 @@ public final class AnswerThread implements Executor, AutoCloseable {
         };
     }
 
-    /** Ends the thread; what it has not begun is dropped. */
+    /** Ends the thread; what it has not begun is dropped. It is not interrupted: that would close a log that it reads. */
     @Override
     public void close() {
-        executor.shutdownNow();
+        executor.getQueue().clear();
+        executor.shutdown();
     }
 }
