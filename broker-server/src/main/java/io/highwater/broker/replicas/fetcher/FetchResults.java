@@ -30,10 +30,8 @@ final class FetchResults {
     private final Clock clock;
     private final Runnable onIdle;
     private final SyncRound round;
+    private final WaitingCopies copies;
     private final LongAdder bytes = new LongAdder();
-
-    /** Of the records that wait for disk workers. */
-    private long copiedBytes;
 
     /** @param onIdle called when the disk work of a partition has ended */
     FetchResults(
@@ -49,11 +47,17 @@ final class FetchResults {
         this.onIdle = onIdle;
         this.round = new SyncRound(
                 connector.loop(), (followed, outcome) -> whenDone(followed, outcome, Errors.NONE), onIdle);
+        this.copies = new WaitingCopies(settings.responseMaxBytes() / 2, connector.loop(), onIdle);
     }
 
-    /** Whether the next request has to wait for the syncs of the last response, or for appends that fill the heap. */
-    boolean awaitsDisk() {
-        return round.holdsBack() || copiedBytes > settings.responseMaxBytes() / 2;
+    /** Whether the next request has to wait for the syncs of the last response. */
+    boolean awaitsSyncs() {
+        return round.holdsBack();
+    }
+
+    /** The records that wait for disk workers. */
+    WaitingCopies copies() {
+        return copies;
     }
 
     /** The number of bytes of records so far. Any thread. */
@@ -97,7 +101,10 @@ final class FetchResults {
         Future<FetcherAction> outcome = followed.partition()
                 .followerSide()
                 .onAnswer(asked, LeaderAnswers.of(data), LeaderAnswers.records(data));
-        countUntil(followed.partition().followerSide().copyInUse(), sizeBytes);
+        copies.countUntil(
+                followed.partition().followerSide().copyInUse(),
+                followed.partition().disk(),
+                sizeBytes);
         if (error == Errors.NONE) {
             followed.updateLag(data.highWatermark());
         }
@@ -111,19 +118,6 @@ final class FetchResults {
             round.add(followed, outcome);
         } else {
             whenDone(followed, outcome, error);
-        }
-    }
-
-    private void countUntil(Future<?> appended, int sizeBytes) {
-        if (!appended.isComplete()) {
-            copiedBytes += sizeBytes;
-            appended.onComplete(done -> connector.loop().execute(() -> {
-                boolean wasHeld = awaitsDisk();
-                copiedBytes -= sizeBytes;
-                if (wasHeld) {
-                    onIdle.run();
-                }
-            }));
         }
     }
 

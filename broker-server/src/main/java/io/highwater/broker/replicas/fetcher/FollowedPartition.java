@@ -31,8 +31,8 @@ final class FollowedPartition {
     private @Nullable FetchPosition sentPosition;
 
     /**
-     * How many syncs, truncations and questions for the leader's offsets have not ended. Until all have, the partition is
-     * not fetched.
+     * How many syncs, truncations, questions for the leader's offsets and waits for {@link WaitingCopies} have not ended.
+     * Until all have, the partition is not fetched.
      */
     private int pendingWork;
 

@@ -169,7 +169,7 @@ final class ReplicaFetcher {
     private void fetchNext() {
         assert loop.inEventLoop();
         partitions.logChanges();
-        if (closed || fetching || results.awaitsDisk()) {
+        if (closed || fetching || results.awaitsSyncs()) {
             return;
         }
         long nowMs = clock.monotonicMs();
@@ -179,6 +179,7 @@ final class ReplicaFetcher {
             wakeAt(nowMs + REGISTRATION_CHECK_MS, nowMs);
             return;
         }
+        results.copies().holdBack(partitions.all());
         long nextMs = partitions.choose(nowMs);
         if (!session.wantsAny()) {
             if (partitions.all().stream().noneMatch(followed -> followed.retryAtMs() > nowMs)) {

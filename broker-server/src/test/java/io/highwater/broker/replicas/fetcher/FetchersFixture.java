@@ -72,11 +72,15 @@ abstract class FetchersFixture {
 
     @BeforeEach
     void start() throws Exception {
-        node = new TestNode(directory);
+        node = new TestNode(logDirectories());
         leader = new ScriptedLeader();
         startFetchers();
         topicId = node.create("orders", 1).id();
         partition = Objects.requireNonNull(node.partitions.lookup("orders", 0).partition());
+    }
+
+    Path[] logDirectories() {
+        return new Path[] {directory};
     }
 
     static BrokerConfig config() {
