@@ -85,6 +85,7 @@ final class BulkReads implements AutoCloseable {
     }
 
     private void count(FetchResponseData.PartitionData found) {
+        MeasuredLoad.expect("error code of a fetch", 0, found.errorCode());
         long next = nextOffsets[found.partitionIndex()];
         for (RecordBatch batch : FetchResponse.recordsOrFail(found).batches()) {
             MeasuredLoad.expect("offset read", next, batch.baseOffset());

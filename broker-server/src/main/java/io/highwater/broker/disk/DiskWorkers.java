@@ -19,6 +19,8 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,6 +41,10 @@ public class DiskWorkers implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(DiskWorkers.class);
     private static final long CLOSE_WAIT_SECONDS = 30;
+
+    /** A disk that hangs holds the threads of several lanes, and their waits must not add up. */
+    private static final long AFTER_HUNG_WORK_SECONDS = 5;
+
     private static final long IDLE_SECONDS = 10;
 
     private final ScheduledThreadPoolExecutor executor;
@@ -59,11 +65,14 @@ public class DiskWorkers implements AutoCloseable {
 
     private final AtomicLong filesToDelete = new AtomicLong();
     private final long maxFilesToDelete;
+    private volatile long closeWaitSeconds = CLOSE_WAIT_SECONDS;
 
     /** The kinds of work on one log directory that do not wait for each other. */
     public enum Lane {
         /** Reads for requests. */
         READ("highwater-read"),
+        /** Those of fetches near the end of their logs, which must not wait behind a catch-up. */
+        TAIL("highwater-tail"),
         /** Appends that need new files, or pages from the disk. */
         APPEND("highwater-append"),
         /** The tasks of logs, such as flushes, truncations and retention. */
@@ -131,7 +140,22 @@ public class DiskWorkers implements AutoCloseable {
         return submitTo(threads, work);
     }
 
-    /** Runs a read on the readers of a log directory; these are the {@link ReadSequence.Workers} of a fetch. */
+    /** The workers for one read of a fetch. The question is asked once, when they are first needed. */
+    public final ReadSequence.Workers readers(BooleanSupplier isFarBehind) {
+        return new ReadSequence.Workers() {
+            private @Nullable Lane lane;
+
+            @Override
+            public Future<?> run(DirectoryDisk disk, Runnable work) {
+                if (lane == null) {
+                    lane = isFarBehind.getAsBoolean() ? Lane.READ : Lane.TAIL;
+                }
+                return submit(lane, disk, Executors.callable(work));
+            }
+        };
+    }
+
+    /** Runs a read on the readers of a log directory. */
     public final Future<?> read(DirectoryDisk disk, Runnable work) {
         return submit(Lane.READ, disk, Executors.callable(work));
     }
@@ -236,6 +260,7 @@ public class DiskWorkers implements AutoCloseable {
     @Override
     public void close() {
         stop(Lane.READ);
+        stop(Lane.TAIL);
         stop(Lane.APPEND);
         stop(syncers);
         stop(executor);
@@ -253,11 +278,12 @@ public class DiskWorkers implements AutoCloseable {
         });
     }
 
-    private static void stop(ThreadPoolExecutor executor) {
+    private void stop(ThreadPoolExecutor executor) {
         executor.shutdown();
         try {
-            if (!executor.awaitTermination(CLOSE_WAIT_SECONDS, TimeUnit.SECONDS)) {
-                LOG.warn("Disk work has not finished within {} s and is interrupted", CLOSE_WAIT_SECONDS);
+            if (!executor.awaitTermination(closeWaitSeconds, TimeUnit.SECONDS)) {
+                LOG.warn("Disk work has not finished within {} s and is interrupted", closeWaitSeconds);
+                closeWaitSeconds = AFTER_HUNG_WORK_SECONDS;
                 executor.shutdownNow();
             }
         } catch (InterruptedException e) {

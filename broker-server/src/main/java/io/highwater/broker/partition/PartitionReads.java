@@ -188,6 +188,11 @@ public final class PartitionReads {
         return fetchOffset < bound(isolation) && fetchOffset >= log.localStartOffset() && !log.isHot(fetchOffset);
     }
 
+    /** Whether a reader of that offset catches up with cold records, and has not only paused for a moment. */
+    public boolean isFarBehind(long fetchOffset, Isolation isolation) {
+        return isCold(fetchOffset, isolation) && !log.isNearEnd(fetchOffset);
+    }
+
     /** See {@link SharedLog#abortSearchSteps}; 0 if there are no stable records from that offset on. */
     public long abortSearchSteps(long fetchOffset, long enough) {
         return fetchOffset < state.lastStableOffset() ? log.abortSearchSteps(fetchOffset, enough) : 0;

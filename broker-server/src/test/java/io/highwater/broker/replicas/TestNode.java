@@ -473,17 +473,17 @@ public final class TestNode implements AutoCloseable, ControllerRequests, Partit
             super(2);
         }
 
-        /** All but appends share two workers, which {@link #keepDiskBusy} can hold. */
+        /** All but appends and reads near the end share two workers, which {@link #keepDiskBusy} can hold. */
         @Override
         public <T> Future<T> submit(Lane lane, DirectoryDisk disk, Callable<T> work) {
-            if (lane == Lane.READ && readsAtOnce) {
+            if ((lane == Lane.READ || lane == Lane.TAIL) && readsAtOnce) {
                 try {
                     return Future.succeededFuture(work.call());
                 } catch (Exception e) {
                     return Future.failedFuture(e);
                 }
             }
-            return lane == Lane.APPEND ? super.submit(lane, disk, work) : submit(work);
+            return lane == Lane.APPEND || lane == Lane.TAIL ? super.submit(lane, disk, work) : submit(work);
         }
 
         @Override

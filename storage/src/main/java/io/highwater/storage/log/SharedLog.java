@@ -273,6 +273,11 @@ public abstract sealed class SharedLog implements LogOffsets permits PartitionLo
         return reads.isHot(fetchOffset);
     }
 
+    /** Whether a reader of this offset lacks only the last few MiB that were appended, which are usually in memory. */
+    public boolean isNearEnd(long fetchOffset) {
+        return state.segments.activeCondition().isNearEnd(fetchOffset);
+    }
+
     /**
      * The last stable offset (exclusive): no transaction below it is open. It is never below the log start offset, also
      * if an open transaction began with records that are deleted: readers start there.

@@ -16,6 +16,11 @@ final class HotTail {
     private volatile @Nullable Mark older;
     private volatile @Nullable Mark newer;
 
+    /** Two more marks, which never expire: see {@link #isNear}. */
+    private volatile long nearOffset = Long.MAX_VALUE;
+
+    private @Nullable Mark nextNear;
+
     /**
      * Where an append began.
      *
@@ -37,7 +42,12 @@ final class HotTail {
                 || position - last.position >= BYTES / 2
                 || now - last.writtenAt >= PageCacheClock.LIFE_NANOS / 2) {
             older = last;
-            newer = new Mark(offset, position, slot, now);
+            Mark mark = new Mark(offset, position, slot, now);
+            newer = mark;
+            if (nextNear == null || position - nextNear.position >= BYTES / 2) {
+                nearOffset = nextNear == null ? offset : nextNear.offset;
+                nextNear = mark;
+            }
         }
     }
 
@@ -45,6 +55,13 @@ final class HotTail {
     void truncated() {
         older = null;
         newer = null;
+        nearOffset = Long.MAX_VALUE;
+        nextNear = null;
+    }
+
+    /** Whether an offset is among the last half to twice {@link #BYTES} that were appended, however long ago. */
+    boolean isNear(long offset) {
+        return offset >= nearOffset;
     }
 
     /** A mark at or before an offset; null unless everything from there on is hot. */

@@ -408,6 +408,11 @@ public final class Segment {
         return hotTail.beforeOffset(offset) != null && isOpen();
     }
 
+    /** See {@link HotTail#isNear}. */
+    boolean isNearEnd(long offset) {
+        return hotTail.isNear(offset);
+    }
+
     /** Whether a read finds its files open, and need not check its batches. */
     public boolean isOpen() {
         return handles.isOpen() && indexes.isOpenForReads() && !logFile.isDamaged();

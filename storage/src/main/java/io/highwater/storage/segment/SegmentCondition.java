@@ -48,6 +48,11 @@ public final class SegmentCondition {
         return segment.isHotFrom(offset);
     }
 
+    /** Whether an offset is among the last few MiB that this process has appended. */
+    public boolean isNearEnd(long offset) {
+        return segment.isNearEnd(offset);
+    }
+
     /** See {@link Segment#isOpen}. */
     public boolean isOpen() {
         return segment.isOpen();

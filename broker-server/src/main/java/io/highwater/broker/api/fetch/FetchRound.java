@@ -59,7 +59,7 @@ final class FetchRound implements ReadSequence.Reader<PartitionFetch> {
         if (mayHaveManyAborts()) {
             search = fetch.services().searches().begin(fetch.request());
         }
-        ReadSequence.Workers workers = search != null ? search : disk::read;
+        ReadSequence.Workers workers = search != null ? search : disk.readers(this::isFarBehind);
         return partitions.size() > READ_ON_LOOP_MAX
                 ? disk.submit(() -> ReadSequence.run(partitions, this, workers)).compose(read -> read)
                 : ReadSequence.run(partitions, this, workers);
@@ -79,6 +79,10 @@ final class FetchRound implements ReadSequence.Reader<PartitionFetch> {
         one.read(bytesLeft(), bytesRead == 0);
         bytesRead += one.outcome().slice().sizeBytes();
         statuses.add(one.status());
+    }
+
+    private boolean isFarBehind() {
+        return partitions.stream().anyMatch(PartitionFetch::isFarBehind);
     }
 
     private int bytesLeft() {

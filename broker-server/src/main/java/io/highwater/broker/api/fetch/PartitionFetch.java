@@ -148,6 +148,11 @@ final class PartitionFetch {
         return partition != null && partition.reads().isCold(wanted.fetchOffset(), fetch.isolation());
     }
 
+    boolean isFarBehind() {
+        Partition partition = lookup.partition();
+        return partition != null && partition.reads().isFarBehind(wanted.fetchOffset(), fetch.isolation());
+    }
+
     /** See {@link io.highwater.broker.partition.PartitionReads#abortSearchSteps}. */
     long abortSearchSteps(long enough) {
         Partition partition = lookup.partition();

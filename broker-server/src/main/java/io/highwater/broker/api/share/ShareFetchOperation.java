@@ -99,7 +99,7 @@ final class ShareFetchOperation {
             Future<Void> acquired = ReadSequence.run(
                     reads,
                     new Attempt(search),
-                    search != null ? search : services.broker().disk()::read);
+                    search != null ? search : services.broker().disk().readers(this::isFarBehind));
             if (acquired.succeeded()) {
                 decide();
             } else {
@@ -118,6 +118,10 @@ final class ShareFetchOperation {
             left -= read.shared().partition().reads().abortSearchSteps(read.fetchOffset(), left);
         }
         return left <= 0;
+    }
+
+    private boolean isFarBehind() {
+        return reads.stream().anyMatch(SharePartitionRead::isFarBehind);
     }
 
     /** One attempt to acquire records of each partition. */

@@ -107,6 +107,12 @@ final class SharePartitionRead {
                 && shared.partition().reads().isCold(fetchOffset, settings.isolation());
     }
 
+    /** At the last {@link #look}. */
+    boolean isFarBehind() {
+        return fetchOffset != InFlightRecords.NONE
+                && shared.partition().reads().isFarBehind(fetchOffset, settings.isolation());
+    }
+
     private void endRemoteRead(int takenBytes) {
         if (awaited != null && (hasRemoteRecords || takenBytes > 0)) {
             awaited.onTaken(takenBytes);

@@ -45,6 +45,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -128,6 +129,27 @@ class FetchHandlerTest {
         assertThat(values(response, 0)).containsExactly("a", "b");
         assertThat(part(response, 0).highWatermark()).isEqualTo(2);
         assertThat(response.sessionId()).isNotZero();
+    }
+
+    @Test
+    void aConsumerThatHasPausedDoesNotWaitBehindThoseThatCatchUp() throws Exception {
+        for (int i = 0; i < 40; i++) {
+            produce(0, "x".repeat(900_000));
+        }
+        produce(0, "last");
+        node.clock.advance(5_000);
+
+        CountDownLatch gate = node.keepDiskBusy();
+        Future<FetchResponseData> farBehind = fetch(request(NO_WAIT, 1, want(0, 0)));
+        try {
+            FetchResponseData paused = fetch(request(NO_WAIT, 1, want(0, 40))).await(10, TimeUnit.SECONDS);
+
+            assertThat(values(paused, 0)).containsExactly("last");
+            assertThat(farBehind.isComplete()).isFalse();
+        } finally {
+            gate.countDown();
+            release(farBehind.await());
+        }
     }
 
     @ParameterizedTest(name = "{0} aborts in each of {1} partitions, isolation level {2}")
