@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * the disk can commit them as one. A log has one sync that runs and one that waits, at most, and all writes since the
  * start of the first share the second. Any thread. Hot.
  *
- * <p>The {@link WriteBack} has its syncs run here too. It leaves some threads free, and queues nothing for them.
+ * <p>The {@link WriteBack} has its syncs run here too. It has fewer at once than there are threads.
  *
  * <p>No timer collects writes: a slower disk gets larger groups by itself.
  */
@@ -63,9 +63,17 @@ public final class SyncQueue {
                 }
             }
             if (needsThread) {
-                workers.sync(() -> work(null)).onFailure(SyncQueue.this::work);
+                startThread(workers);
             }
             return result.future();
+        }
+    }
+
+    private void startThread(DiskWorkers workers) {
+        try {
+            workers.sync(() -> work(null)).onFailure(this::work);
+        } catch (OutOfMemoryError noThread) { // the JVM does not stop at the system's limit of threads
+            work(noThread);
         }
     }
 

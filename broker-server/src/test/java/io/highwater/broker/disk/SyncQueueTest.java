@@ -1,10 +1,13 @@
 package io.highwater.broker.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.highwater.broker.time.ManualClock;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -72,6 +75,34 @@ class SyncQueueTest {
 
         for (int i = 0; i <= SyncQueue.MAX_THREADS; i++) {
             assertThat(log.request().cause()).isInstanceOf(RejectedExecutionException.class);
+        }
+    }
+
+    @Test
+    void theWriteBackGoesOnAfterTheSystemHasRefusedThreads() {
+        AtomicInteger refusals = new AtomicInteger(SyncQueue.MAX_THREADS);
+        AtomicInteger syncs = new AtomicInteger();
+        try (DiskWorkers scarce = new DiskWorkers(1) {
+            @Override
+            protected Future<?> sync(Runnable work) {
+                if (refusals.getAndDecrement() > 0) {
+                    throw new OutOfMemoryError("unable to create native thread");
+                }
+                work.run();
+                return Future.succeededFuture();
+            }
+        }) {
+            WriteBack writeBack = new WriteBack(() -> 1, new ManualClock());
+            WriteBack.Log log = writeBack.add(queue.add(scarce, () -> syncs.incrementAndGet() > 0)::request);
+            writeBack.turn(true);
+
+            for (int i = 0; i <= SyncQueue.MAX_THREADS; i++) {
+                log.onAppend(10 << 20);
+                catchThrowable(writeBack::round); // its thread goes on after an error
+            }
+
+            assertThat(syncs).hasValue(1);
+            assertThat(writeBack.backlogBytes()).isZero();
         }
     }
 
