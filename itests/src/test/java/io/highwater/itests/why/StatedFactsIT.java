@@ -114,6 +114,27 @@ class StatedFactsIT {
         }
     }
 
+    @Test
+    void aGroupWithAnUnusedPartitionIsBehindOnlyByItsMarkers() throws Exception {
+        cluster.createTopic("refunds", 2);
+        try (var producer = Clients.producer(cluster.bootstrapServers(), Map.of("transactional.id", "clerk"));
+                var consumer = consumer("refunding", "reader", "consumer")) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>("refunds", 0, "key", "value")).get();
+            producer.commitTransaction();
+            consumer.subscribe(List.of("refunds"));
+            Stage.eventually().pollInSameThread().until(() -> {
+                consumer.poll(Duration.ofMillis(20));
+                return consumer.assignment().size() == 2;
+            });
+
+            consumer.commitSync(Map.of(new TopicPartition("refunds", 0), new OffsetAndMetadata(1)));
+
+            assertSays("group=refunding", "and 1 record behind (only transaction markers) where it has committed.");
+        }
+    }
+
     private static void write(KafkaProducer<String, String> producer, Runnable end) throws Exception {
         producer.beginTransaction();
         producer.send(new ProducerRecord<>("payments", "value")).get();

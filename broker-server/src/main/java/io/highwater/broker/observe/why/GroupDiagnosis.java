@@ -268,14 +268,15 @@ final class GroupDiagnosis {
         boolean isKnown = lag.isComplete();
         boolean isPartial = Evidence.partitions(evidence.image(), details).size()
                 > group.committed().size();
+        String where = isPartial ? " where it has committed" : "";
         if (lag.total() == 0) {
-            return state
-                    + (isKnown
-                            ? ", and has no lag" + (isPartial ? " where it has committed" : "")
-                            : ", and its lag is not known");
+            return state + (isKnown ? ", and has no lag" + where : ", and its lag is not known");
         }
-        return state + ", and " + (isKnown && !isPartial ? "" : "at least ") + count(lag.total(), "record") + " behind"
-                + (isKnown && !isPartial && lag.hasReadAll() ? " (only transaction markers)" : "");
+        String behind = count(lag.total(), "record") + " behind";
+        if (isKnown && lag.hasReadAll()) {
+            return state + ", and " + behind + " (only transaction markers)" + where;
+        }
+        return state + ", and " + (isKnown && !isPartial ? "" : "at least ") + behind;
     }
 
     /** What holds now in the group itself. */
