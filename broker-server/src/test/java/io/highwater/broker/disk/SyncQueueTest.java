@@ -98,7 +98,7 @@ class SyncQueueTest {
 
             for (int i = 0; i <= SyncQueue.MAX_THREADS; i++) {
                 log.onAppend(10 << 20);
-                catchThrowable(writeBack::round); // its thread goes on after an error
+                var unused = catchThrowable(writeBack::round); // its thread goes on after an error
             }
 
             assertThat(syncs).hasValue(1);
