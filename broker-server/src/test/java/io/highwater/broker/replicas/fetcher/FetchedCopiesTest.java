@@ -74,7 +74,8 @@ class FetchedCopiesTest extends FetchersFixture {
                 .followerSide()
                 .onAnswer(
                         partition.followerSide().next(),
-                        LeaderAnswers.of(new PartitionData().setLogStartOffset(0).setRecords(records)),
+                        LeaderAnswers.of(
+                                new PartitionData().setLogStartOffset(0).setRecords(records)),
                         records);
         assertThat(outcome.isComplete()).isFalse();
         diskWorks.countDown();
