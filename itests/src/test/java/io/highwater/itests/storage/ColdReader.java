@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.highwater.itests.backup.BackupCommands;
 import io.highwater.itests.rig.Background;
 import io.highwater.itests.rig.Clients;
+import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,9 +28,14 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 
 /**
  * Whatever reads old records of a running node, each from a topic of its own. Those that would hold up others come
- * last: the coordinator serves the share group, and the crowd takes all threads of its directory.
+ * last: the coordinator serves the share group, and the crowd takes all threads of its directory. The repairs come first,
+ * because the backup and the scrub would meet their corruption.
  */
 enum ColdReader {
+    /** The node writes its own corrupt segment anew. */
+    REPAIR,
+    /** The node has the good copy that its peer needs. */
+    REPAIR_OF_PEER,
     BACKUP,
     FETCH,
     COMMITTED_FETCH,
@@ -56,10 +62,31 @@ enum ColdReader {
                 : name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
+    boolean isRepair() {
+        return this == REPAIR || this == REPAIR_OF_PEER;
+    }
+
+    /** Does what must come before the disk hangs. */
+    void prepare(TwoDiskCluster cluster) throws IOException {
+        if (this == REPAIR) {
+            cluster.corrupt(TESTED, topic());
+        }
+    }
+
     /** Returns once the read is done, or once the node has been told to begin it. */
     void read(TwoDiskCluster cluster) throws Exception {
         String topic = topic();
         switch (this) {
+            case REPAIR -> {
+                cluster.acceptLoss(topic);
+                cluster.awaitRepair(TESTED, topic);
+            }
+            case REPAIR_OF_PEER -> {
+                cluster.corrupt(PEER, topic);
+                cluster.awaitRepair(PEER, topic);
+                assertThat(cluster.firstSegment(PEER, topic))
+                        .hasSameBinaryContentAs(cluster.firstSegment(TESTED, topic));
+            }
             case BACKUP -> BackupCommands.backUp(cluster.address(PEER));
             case FETCH -> cluster.fetch(topic, IsolationLevel.READ_UNCOMMITTED);
             case COMMITTED_FETCH -> cluster.fetch(topic, IsolationLevel.READ_COMMITTED);

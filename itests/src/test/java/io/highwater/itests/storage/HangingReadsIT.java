@@ -50,7 +50,9 @@ class HangingReadsIT {
         List<ColdReader> all = List.of(ColdReader.values());
         List<List<ColdReader>> hangs = Boolean.getBoolean("highwater.hang.apart")
                 ? all.stream().map(List::of).toList()
-                : List.of(all);
+                : List.of(
+                        all.stream().filter(ColdReader::isRepair).toList(),
+                        all.stream().filter(reader -> !reader.isRepair()).toList());
         List<String> failures = new ArrayList<>();
         try (Disk disk = asRoot(() -> Disk.ext4(directory.resolve("disk"), 1, ""));
                 HangingReads reads = asRoot(() -> new HangingReads(disk));
@@ -70,6 +72,9 @@ class HangingReadsIT {
 
     private static void hang(TwoDiskCluster cluster, HangingReads reads, List<ColdReader> readers) throws Exception {
         cluster.awaitLeaders();
+        for (ColdReader reader : readers) {
+            reader.prepare(cluster);
+        }
         cluster.evict(readers);
         int leaderEpoch = cluster.leaderEpochOfBystander();
         List<Background<?>> running = new ArrayList<>();

@@ -1,5 +1,6 @@
 package io.highwater.itests.storage;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -9,8 +10,11 @@ import io.highwater.itests.rig.ProcessCluster;
 import io.highwater.itests.rig.Program;
 import io.highwater.itests.rig.RawRequests;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,9 +35,11 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionReplica;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
@@ -52,6 +58,7 @@ final class TwoDiskCluster extends ProcessCluster {
 
     private static final String BYSTANDER = "bystander";
     private static final int RECORDS = 150;
+    private static final int FETCHED_OFFSET = RECORDS / 3;
 
     /** Longer than any hang. */
     private static final int TIMEOUT_MS = 180_000;
@@ -111,12 +118,12 @@ final class TwoDiskCluster extends ProcessCluster {
     }
 
     private void fill() throws ExecutionException, InterruptedException {
-        List<NewTopic> topics = new ArrayList<>(List.of(topic(BYSTANDER)));
+        List<NewTopic> topics = new ArrayList<>(List.of(topic(BYSTANDER, TESTED)));
         for (ColdReader reader : ColdReader.values()) {
             topics.add(
-                    reader == ColdReader.COORDINATOR
-                            ? new NewTopic(reader.topic(), Map.of(0, List.of(PEER, TESTED)))
-                            : topic(reader.topic()));
+                    reader == ColdReader.COORDINATOR || reader == ColdReader.REPAIR_OF_PEER
+                            ? topic(reader.topic(), PEER, TESTED)
+                            : topic(reader.topic(), TESTED));
         }
         admin().createTopics(topics).all().get();
         topics.forEach(topic -> askToMove(topic.name(), topic.name().equals(BYSTANDER) ? data(TESTED) : cold));
@@ -135,8 +142,8 @@ final class TwoDiskCluster extends ProcessCluster {
         await().pollDelay(Duration.ofMillis(1_100)).until(() -> true);
     }
 
-    private static NewTopic topic(String name) {
-        return new NewTopic(name, Map.of(0, List.of(TESTED))).configs(Map.of("segment.bytes", "1048576"));
+    private static NewTopic topic(String name, Integer... replicas) {
+        return new NewTopic(name, Map.of(0, List.of(replicas))).configs(Map.of("segment.bytes", "1048576"));
     }
 
     long pid() {
@@ -189,20 +196,57 @@ final class TwoDiskCluster extends ProcessCluster {
 
     /** From the middle of a segment; returns the number of bytes. */
     int fetch(String topic, IsolationLevel isolation) {
-        var wanted = new FetchRequest.PartitionData(Uuid.ZERO_UUID, RECORDS / 3, -1, 100_000, Optional.empty());
+        int sizeBytes = FetchResponse.recordsSize(fetch(TESTED, topic, isolation));
+        assertThat(sizeBytes).as("bytes of %s", topic).isPositive();
+        return sizeBytes;
+    }
+
+    private FetchResponseData.PartitionData fetch(int id, String topic, IsolationLevel isolation) {
+        var wanted = new FetchRequest.PartitionData(Uuid.ZERO_UUID, FETCHED_OFFSET, -1, 100_000, Optional.empty());
         FetchRequest request = FetchRequest.Builder.forConsumer(
                         FETCH_VERSION, 0, 1, Map.of(new TopicPartition(topic, 0), wanted))
                 .isolationLevel(isolation)
                 .build(FETCH_VERSION);
-        int sizeBytes =
-                FetchResponse.recordsSize(RawRequests.ask(address(TESTED), request, FetchResponse.class, TIMEOUT_MS)
-                        .data()
-                        .responses()
-                        .get(0)
-                        .partitions()
-                        .get(0));
-        assertThat(sizeBytes).as("bytes of %s", topic).isPositive();
-        return sizeBytes;
+        return RawRequests.ask(address(id), request, FetchResponse.class, TIMEOUT_MS)
+                .data()
+                .responses()
+                .get(0)
+                .partitions()
+                .get(0);
+    }
+
+    Path firstSegment(int id, String topic) {
+        return (id == TESTED ? cold : data(id)).resolve(topic + "-0").resolve("0".repeat(20) + ".log");
+    }
+
+    /** Changes a record of the leader, and fetches it until the leader has noticed. */
+    void corrupt(int leader, String topic) throws IOException {
+        Path segment = firstSegment(leader, topic);
+        try (FileChannel file = FileChannel.open(segment, StandardOpenOption.WRITE)) {
+            file.write(
+                    ByteBuffer.wrap(new byte[] {'K'}),
+                    Files.readString(segment, ISO_8859_1).indexOf("key" + FETCHED_OFFSET));
+        }
+        await().until(() ->
+                fetch(leader, topic, IsolationLevel.READ_UNCOMMITTED).errorCode() != Errors.NONE.code());
+    }
+
+    /** Lets an only replica repair itself, by giving up its corrupt records. */
+    void acceptLoss(String topic) throws ExecutionException, InterruptedException {
+        Uuid id = admin().describeTopics(List.of(topic))
+                .allTopicNames()
+                .get()
+                .get(topic)
+                .topicId();
+        set(ConfigResource.Type.BROKER, "", "highwater.accepted.losses", topic + "-0:0-" + RECORDS + ":" + id);
+    }
+
+    /** Reads no record, so that only the repair can wait for the disk. */
+    void awaitRepair(int id, String topic) {
+        await().atMost(Duration.ofMillis(TIMEOUT_MS))
+                .until(() -> node(id).console()
+                        .lines()
+                        .anyMatch(line -> line.contains(topic + "-0") && line.contains("Repaired segment")));
     }
 
     /** Returns the offset that was found. */
