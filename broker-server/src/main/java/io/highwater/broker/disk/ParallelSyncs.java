@@ -18,7 +18,11 @@ final class ParallelSyncs {
     /** A shorter delay may as well come from the processors. */
     private static final long TOLERATED_MS = 10;
 
-    private double limit = 1;
+    /** A disk that takes only one at a time is tried with two again after so many. */
+    private static final int TRY_AGAIN_AFTER = 16;
+
+    private double limit = 2;
+    private int aloneInARow;
     private long aloneTookMs;
     private long nextAloneMs = Long.MIN_VALUE;
 
@@ -30,11 +34,15 @@ final class ParallelSyncs {
     void onAlone(long tookMs, long nowMs) {
         aloneTookMs = tookMs;
         nextAloneMs = nowMs + ALONE_EVERY_MS;
-        limit = Math.max(2, limit);
+        aloneInARow = Math.min(TRY_AGAIN_AFTER, aloneInARow + 1);
+        if (aloneInARow == TRY_AGAIN_AFTER) {
+            limit = Math.max(2, limit);
+        }
     }
 
     /** A sync has ended that began as the last of so many. */
     void onOneOf(int count, long tookMs) {
+        aloneInARow = 0;
         double tolerated = count * (TOLERATED_FACTOR * aloneTookMs + TOLERATED_MS) / Math.max(1, tookMs);
         limit = Math.max(1, Math.min(MAX, (limit + tolerated) / 2));
     }

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Writers that can do 1,000 MiB/s, on simulated disks. */
 class WriteBackSweepTest {
@@ -33,8 +34,8 @@ class WriteBackSweepTest {
         write(disk, logs, 3 * (logs + 200) / mibPerSecond + 2);
 
         Seen seen = write(disk, logs, 20);
-        // A single log has one sync at a time, and the disk rests during its round trip.
-        assertThat(seen.meanMibPerSecond()).isGreaterThan((logs == 1 ? 0.6 : 0.8) * mibPerSecond);
+        // With one sync at a time, the disk rests during its round trip. Several logs accept a quarter of that.
+        assertThat(seen.meanMibPerSecond()).isGreaterThan((logs == 1 ? 0.6 : 0.7) * mibPerSecond);
         assertThat(Arrays.stream(seen.mibBySecond).boxed())
                 .allMatch(mib -> mib >= mibPerSecond / 2.0 && mib <= 2.0 * mibPerSecond);
         assertThat(seen.dirtyBytes).isLessThan((logs + 320L) * MIB);
@@ -60,9 +61,19 @@ class WriteBackSweepTest {
         assertThat(write(disk, 400, 5).meanMibPerSecond()).isGreaterThan(950);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {12, 100, 400})
+    void aSlowDiskMostlyGetsOneSyncAtATime(int logs) {
+        SimulatedDisk disk = new SimulatedDisk(logs, 20, 1);
+        write(disk, logs, 100);
+
+        assertThat(write(disk, logs, 100).msWithSeveralSyncs).isLessThan(25_000);
+    }
+
     /** The last three are maxima. */
     private static final class Seen {
         double[] mibBySecond;
+        long msWithSeveralSyncs;
         double queueMs;
         long dirtyBytes;
         int running;
@@ -85,6 +96,7 @@ class WriteBackSweepTest {
                 }
             }
             disk.passOneMs();
+            seen.msWithSeveralSyncs += disk.running() > 1 ? 1 : 0;
             seen.queueMs = Math.max(seen.queueMs, disk.queueMs());
             seen.dirtyBytes = Math.max(seen.dirtyBytes, disk.dirtyBytes());
             seen.running = Math.max(seen.running, disk.running());

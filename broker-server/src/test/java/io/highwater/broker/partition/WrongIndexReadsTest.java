@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.highwater.storage.damage.Damage;
 import io.highwater.storage.producer.VerificationGuards;
 import io.highwater.storage.validation.ValidationBudget;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.apache.kafka.common.protocol.Errors;
@@ -43,8 +41,6 @@ class WrongIndexReadsTest {
             return outcome.error() == Errors.NONE
                     ? Batches.values(outcome.slice().view()).toString()
                     : outcome.error().name();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         } finally {
             outcome.slice().release();
         }
