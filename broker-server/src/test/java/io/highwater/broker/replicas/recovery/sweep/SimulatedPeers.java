@@ -9,8 +9,6 @@ import io.highwater.broker.replicas.recovery.PeerLogs;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.replication.recovery.LogExtent;
 import io.vertx.core.Future;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.Map;
@@ -27,8 +25,6 @@ record SimulatedPeers(SimulatedCluster cluster) implements PeerLogs {
                     ByteBuffer.allocate(outcome.slice().sizeBytes())
                             .put(outcome.slice().view())
                             .flip());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         } finally {
             outcome.slice().release();
         }
