@@ -27,7 +27,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("long")
 class FirstScreenIT {
     private static final String TROUBLES = "cluster: Troubles, now and in the last hour";
+    private static final String TROUBLES_NOW = "cluster: Troubles now";
     private static final String CONTROLLER = "kafka_controller_kafkacontroller_";
+    private static final String REGISTRATION_OF_12 = CONTROLLER + "brokerregistrationstate{broker='12'}";
+    private static final int FENCED = 10;
+    private static final int ACTIVE = 30;
     private static final String ABSENT = "stale";
     private static final List<Integer> BROKERS = List.of(1, 2, 3, 12, 30);
     private static final int STEP_SECONDS = 10;
@@ -51,7 +55,7 @@ class FirstScreenIT {
             put(id, "highwater_network_bytes_in_total{broker='" + id + "'}", 1);
             if (BROKERS.contains(id)) {
                 put(id, "kafka_server_kafkaserver_brokerstate", 3);
-                put(101, CONTROLLER + "brokerregistrationstate{broker='" + id + "'}", 30);
+                put(101, CONTROLLER + "brokerregistrationstate{broker='" + id + "'}", ACTIVE);
             } else {
                 put(id, CONTROLLER + "activecontrollercount", id == 101 ? 1 : 0);
                 put(id, CONTROLLER + "activebrokercount", BROKERS.size());
@@ -85,8 +89,16 @@ class FirstScreenIT {
     @CsvSource({"12, broker 12", "102, controller 102"})
     void aDeadNodeIsListed(int id, String where) throws Exception {
         kill(id);
+        change(101, REGISTRATION_OF_12, id == 12 ? FENCED : ACTIVE);
 
         assertListed(where, "dead", "was dead");
+    }
+
+    @Test
+    void aBrokerThatOnlyPrometheusCannotReachIsNotDead() throws Exception {
+        kill(12);
+
+        assertListed("broker 12", "does not answer", "did not answer");
     }
 
     /** In Kubernetes, the target of a deleted pod is removed. */
@@ -94,6 +106,7 @@ class FirstScreenIT {
     void aBrokerWhoseTargetIsGoneIsDead() throws Exception {
         kill(12);
         change(12, "up", ABSENT);
+        change(101, REGISTRATION_OF_12, FENCED);
 
         assertListed("broker 12", "dead", "was dead");
     }
@@ -115,6 +128,28 @@ class FirstScreenIT {
         put(1, "highwater_consumergroup_lag_seconds{consumergroup='steady'}", 150);
 
         assertListed("group g", FIRST_SECOND - 35, "lag is growing", "lag grew");
+    }
+
+    /** For one scrape, the old coordinator's last sample stands beside the new one's first. */
+    @Test
+    void aLagCountsOnceWhenItsCoordinatorMoves() throws Exception {
+        String lag = "kafka_consumergroup_lag_sum{consumergroup='g',topic='t'}";
+        series.put(key(1, lag), second -> second <= FIRST_SECOND ? 450 : ABSENT);
+        series.put(key(2, lag), second -> second >= FIRST_SECOND ? 450 : ABSENT);
+        put(2, "highwater_consumergroup_lag_seconds{consumergroup='g'}", 150);
+
+        expect("cluster: Consumer lag by group, in records", 0, FIRST_SECOND, Map.of("{consumergroup='g'}", 450));
+        assertNothingListed();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"60, 0", "601, 1"})
+    void aFewRecordsAreATroubleOnlyAfterTenMinutes(int lagSeconds, int troubles) throws Exception {
+        series.put(key(1, "kafka_consumergroup_lag_sum{consumergroup='g'}"), second -> second / 30);
+        put(1, "highwater_consumergroup_lag_seconds{consumergroup='g'}", lagSeconds);
+
+        expect(TROUBLES_NOW, 0, LAST_SECOND, Map.of("{}", troubles));
+        assertExpectations();
     }
 
     /** Broker 12 still reports one of these partitions, and no node reports the other. */
@@ -152,7 +187,11 @@ class FirstScreenIT {
 
         expect("cluster: Under-replicated", 0, STEP_SECONDS, Map.of());
         expect("cluster: Offline partitions", 0, STEP_SECONDS, Map.of());
-        expect(TROUBLES, 0, END_SECOND, Map.of("{where='cluster'}", code("no trouble in the last hour")));
+        assertNothingListed();
+    }
+
+    private void assertNothingListed() throws Exception {
+        expect(TROUBLES, 0, END_SECOND, Map.of("{where='cluster'}", code("no trouble recorded")));
         assertExpectations();
     }
 
@@ -160,13 +199,16 @@ class FirstScreenIT {
         assertListed(where, FIRST_SECOND, now, afterwards);
     }
 
+    /** Since and Ended are the nearest steps without the trouble. */
     private void assertListed(String where, int sinceSecond, String now, String afterwards) throws Exception {
         String row = "{where='" + where + "'}";
         expect(TROUBLES, 0, LAST_SECOND, Map.of(row, code(now)));
-        expect(TROUBLES, 1, LAST_SECOND, Map.of(row, sinceSecond * 1000));
+        expect(TROUBLES, 1, LAST_SECOND, Map.of(row, (sinceSecond - STEP_SECONDS) * 1000));
         expect(TROUBLES, 2, LAST_SECOND, Map.of(row, 0));
         expect(TROUBLES, 0, END_SECOND, Map.of(row, code(afterwards)));
-        expect(TROUBLES, 2, END_SECOND, Map.of(row, (END_SECOND - LAST_SECOND) / 60.0));
+        expect(TROUBLES, 2, END_SECOND, Map.of(row, (LAST_SECOND + STEP_SECONDS) * 1000));
+        expect(TROUBLES_NOW, 0, LAST_SECOND, Map.of("{}", 1));
+        expect(TROUBLES_NOW, 0, END_SECOND, Map.of("{}", 0));
         assertExpectations();
     }
 

@@ -418,9 +418,10 @@ class PrometheusIT {
     }
 
     private void assertIsrTiles(int underReplicated, int atMinIsr, int underMinIsr) {
-        List<String> expected = Stream.of(underReplicated, atMinIsr, underMinIsr)
-                .map(count -> (count == 0 ? "green " : "red ") + count)
-                .toList();
+        List<String> expected = List.of(
+                (underReplicated == 0 ? "green " : "orange ") + underReplicated,
+                (atMinIsr == 0 ? "green " : "orange ") + atMinIsr,
+                (underMinIsr == 0 ? "green " : "red ") + underMinIsr);
         for (String dashboard : List.of("cluster: ", "replication: ")) {
             assertThat(Stream.of("Under-replicated", "At min ISR", "Under min ISR")
                             .map(title -> tile(dashboard + title)))
