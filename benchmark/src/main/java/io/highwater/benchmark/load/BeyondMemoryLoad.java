@@ -23,9 +23,13 @@ import org.apache.kafka.common.TopicPartition;
  * read old records, while a producer writes and a group reads the tail. A turn does all that, and ends the nodes.
  */
 public final class BeyondMemoryLoad implements MeasuredLoad {
+    /** Until then a leader waits for a returning follower, which would be all that the latencies show. */
+    private static final int LAG_TIME_MAX_MS = 10_000;
+
     /** The default of the first is too large for the small heap. The group's coordinator must not be stopped. */
     public static final Map<String, Object> NODE_SETTINGS = Map.of(
             "log.cleaner.dedupe.buffer.size", 8 << 20,
+            "replica.lag.time.max.ms", LAG_TIME_MAX_MS,
             "offsets.topic.replication.factor", 1,
             "offsets.topic.num.partitions", 1,
             "group.initial.rebalance.delay.ms", 0);
@@ -71,6 +75,7 @@ public final class BeyondMemoryLoad implements MeasuredLoad {
         BulkWriter history = new BulkWriter(leader, createTopic());
         follower.stop();
         cluster.syncFileSystem();
+        long awayUntilNanos = System.nanoTime() + LAG_TIME_MAX_MS * 1_000_000L;
         Rate fill = fill(history);
         history.verify();
         int plainMiB = (int) Math.ceil(mebibytes * PLAIN_SHARE);
@@ -80,6 +85,7 @@ public final class BeyondMemoryLoad implements MeasuredLoad {
         leader.evict(plain);
         double readSeconds = leader.timeWithinLimits(List.of("dd", "if=" + plain, "of=/dev/null", "bs=1M"));
         leader.evict(plain);
+        Thread.sleep(Math.max(0, awayUntilNanos - System.nanoTime()) / 1_000_000);
         Turn turn = catchUp(history, fill);
         end();
         return turn.quotient(PLAIN_WRITES, plainMiB, writeSeconds)

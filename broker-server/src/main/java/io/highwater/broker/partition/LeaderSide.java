@@ -1,5 +1,6 @@
 package io.highwater.broker.partition;
 
+import io.highwater.broker.disk.DiskWorkers.Lane;
 import io.highwater.broker.metrics.TopicTraffic;
 import io.highwater.replication.FollowerView;
 import io.highwater.storage.log.AppendOrigin;
@@ -12,6 +13,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +42,7 @@ public final class LeaderSide {
     private final LogMaintenance maintenance;
     private final TopicTraffic traffic;
     private final AppendQueue queue;
+    private final AtomicBoolean isLoadingEnd = new AtomicBoolean();
     private final AcksSeen acksSeen = new AcksSeen();
 
     /**
@@ -159,6 +162,24 @@ public final class LeaderSide {
                 .toCompletionStage()
                 .toCompletableFuture()
                 .join();
+    }
+
+    /**
+     * A write will come soon: a disk worker loads the pages that it changes, unless the log is busy. Does not wait. A
+     * failure is left to the write, which meets it again and reports it.
+     */
+    public void expectWrite() {
+        if (!shared.isHot(shared.logEndOffset()) && isLoadingEnd.compareAndSet(false, true)) {
+            services.disk()
+                    .submit(
+                            Lane.APPEND,
+                            tasks.directory().disk(),
+                            () -> shared.inOneState(view -> {
+                                view.loadEnd();
+                                return true;
+                            }))
+                    .onComplete(done -> isLoadingEnd.set(false));
+        }
     }
 
     /** Whether a write with acks=all would be admitted now. */

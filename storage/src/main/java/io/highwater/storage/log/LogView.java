@@ -117,6 +117,14 @@ public final class LogView implements LogOffsets {
         return hold(state.reader.read(this, fetchOffset, maxBytes, Long.MAX_VALUE, true, true));
     }
 
+    /** Brings the pages into memory that the next append changes. Waits for the disk. */
+    public void loadEnd() throws IOException {
+        SegmentLease last = state.whyUnusable() == null ? segmentAt(logEndOffset()) : null;
+        if (last != null) {
+            last.loadEnd();
+        }
+    }
+
     /** As {@link #read}, for a fetch: checks old batches if the watcher allows it, and notices readers that are stuck. */
     public @Nullable LogSlice serve(long fetchOffset, int maxBytes, long upperBound, boolean minOneBatch)
             throws IOException {

@@ -59,7 +59,8 @@ final class AppendSpace {
     void prepareFor(int end, int sizeBytes, boolean aborts) throws IOException {
         long wanted = Math.min(Math.max((long) PREPARED_APPENDS * sizeBytes, end), MAX_PREPARED_BYTES);
         int ahead = (int) Math.max(sizeBytes, Math.min(wanted, shape.maxBytes() - end));
-        reserve(ahead);
+        reserve(sizeBytes);
+        indexes.allocateFor(maxIndexEntries(ahead));
         logFile.mapAhead(ahead);
         if (aborts) {
             indexes.txns().open();

@@ -182,16 +182,28 @@ final class IndexFile {
 
     /** Allocates disk space for {@code more} entries, and brings their pages and the last entry into memory. */
     void reserve(int more) throws IOException {
-        int needed = Math.min((entries() + more) * entrySize, mapped().sizeBytes());
-        if (needed > reservedBytes) {
-            allocate(needed);
-        }
+        int needed = allocateFor(more);
         if (!isEndInMemory(mapped(), needed)) {
             int end = Math.min(roundUpToPage(needed), mapped().sizeBytes());
             readThroughFile(startOfLastEntry(), end);
             // Without asking again: ZFS has a cache of its own, so the answer would stay the same.
             loadedEnd = new LoadedEnd(startOfLastEntry(), end, System.nanoTime());
         }
+    }
+
+    /** Only allocates the disk space. Returns where those entries end. */
+    int allocateFor(int more) throws IOException {
+        int needed = Math.min((entries() + more) * entrySize, mapped().sizeBytes());
+        if (needed > reservedBytes) {
+            allocate(needed);
+        }
+        return needed;
+    }
+
+    /** Brings the last entry and the next into memory. Any thread. */
+    void loadEnd() throws IOException {
+        int count = entries();
+        bytes(count - 1, count + 1);
     }
 
     /** Whether {@link #reserve} has nothing to do. */

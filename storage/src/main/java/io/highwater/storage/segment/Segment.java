@@ -139,8 +139,14 @@ public final class Segment {
             handles.openAll();
             space.prepareFor(sizeBytes(), sizeBytes, aborts);
             readFirstTimestamp();
-            ColdPages.load(logFile.channel(), Math.max(0, sizeBytes() - 1), sizeBytes());
+            loadLastPage();
         });
+    }
+
+    /** For a caller with a pin. */
+    void loadLastPage() throws IOException {
+        int end = sizeBytes();
+        ColdPages.load(logFile.channel(), Math.max(0, end - 1), end);
     }
 
     /**

@@ -75,6 +75,12 @@ record SegmentIndexes(OffsetIndex offsets, TimeIndex times, AbortedTxnIndex txns
         times.file().reserve(more);
     }
 
+    /** As {@link #reserve}, but loads nothing. */
+    void allocateFor(int more) throws IOException {
+        offsets.file().allocateFor(more);
+        times.file().allocateFor(more);
+    }
+
     /** Whether {@link #reserve} has nothing to do, and an aborted transaction finds its file. */
     boolean isReadyFor(int more, boolean aborts) {
         return offsets.file().isReserved(more) && times.file().isReserved(more) && (!aborts || txns.isOpen());

@@ -110,6 +110,15 @@ public final class SegmentLease implements AutoCloseable {
         });
     }
 
+    /** Brings the pages into memory that the next append changes. Waits for the disk. */
+    public void loadEnd() throws IOException {
+        handles().run(() -> {
+            segment.indexes().offsets().file().loadEnd();
+            segment.indexes().times().file().loadEnd();
+            segment.loadLastPage();
+        });
+    }
+
     /** The batches that a check has found for a fetch; the slice has a lease of its own. */
     public LogSlice checkedSlice(long fetchOffset, int position, int size) throws IOException {
         return handles().get(() -> sliceAt(fetchOffset, position, size));

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.io.TempDirFactory;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Logs whose files have really left the page cache. The kernel counts what the test's thread reads, and how. */
 @EnabledOnOs(OS.LINUX)
@@ -121,8 +122,9 @@ class ColdPagesTest {
         }
     }
 
-    @Test
-    void anAppendToAnEvictedPageIsNotReadyUntilAWorkerHasLoadedIt() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anAppendToAnEvictedPageIsNotReadyUntilAWorkerHasLoadedIt(boolean loadsAhead) throws IOException {
         LogFixture fixture = new LogFixture(directory);
         try (PartitionLog log = fixture.openClean()) {
             fill(fixture, log);
@@ -138,7 +140,14 @@ class ColdPagesTest {
             Files.readAllBytes(directory.resolve("00000000000000000000.log"));
             assumeTrue(Cost.now().minus(before).readBytes > 0, "the checkout is on no disk");
             PageCache.evict(directory);
-            preparation.attempt(() -> preparation.isReadyFor(next, NOW));
+            if (loadsAhead) {
+                log.inOneState(view -> {
+                    view.loadEnd();
+                    return true;
+                });
+            } else {
+                preparation.attempt(() -> preparation.isReadyFor(next, NOW));
+            }
 
             assertThat(wasReady).isFalse();
             assertThat(preparation.isReadyFor(next, NOW)).isTrue();

@@ -127,6 +127,7 @@ final class ProduceHandler implements ApiHandler<ProduceRequestData> {
         private final Iterator<TopicProduceData> topics;
         private @Nullable TopicProduceData topic;
         private int next;
+        private boolean hasAnnounced;
         private @Nullable ValidationBudget onWorker;
 
         /** Set before the first append. */
@@ -183,6 +184,7 @@ final class ProduceHandler implements ApiHandler<ProduceRequestData> {
                 return false;
             }
             if (outcome.result() instanceof AppendOutcome.Queued queued) {
+                announceWrites();
                 queued.released()
                         .andThen(released -> {
                             add(of, partition, queued.answer());
@@ -193,6 +195,24 @@ final class ProduceHandler implements ApiHandler<ProduceRequestData> {
             }
             add(of, partition, outcome);
             return true;
+        }
+
+        /** One partition has needed the disk, so others may too. In turn, each would wait for its own reads. */
+        private void announceWrites() {
+            if (hasAnnounced) {
+                return;
+            }
+            hasAnnounced = true;
+            for (TopicProduceData of : body.topicData()) {
+                if (access.error(of) == Errors.NONE) {
+                    of.partitionData().stream()
+                            .map(data -> partitions
+                                    .lookup(of.name(), of.topicId(), data.index())
+                                    .partition())
+                            .filter(Objects::nonNull)
+                            .forEach(partition -> partition.leaderSide().expectWrite());
+                }
+            }
         }
 
         private void add(TopicProduceData of, PartitionProduceData partition, Future<AppendOutcome> outcome) {
