@@ -54,6 +54,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -73,6 +74,7 @@ public final class TestNode implements AutoCloseable, ControllerRequests, Partit
     public final ManualClock clock = new ManualClock();
     private final Workers workers = new Workers();
     public final DiskWorkers disk = workers;
+    public final AtomicInteger appendTasks = workers.appendTasks;
     public final List<Uuid> assigned = new CopyOnWriteArrayList<>();
     public final List<Uuid> failed = new CopyOnWriteArrayList<>();
 
@@ -467,6 +469,7 @@ public final class TestNode implements AutoCloseable, ControllerRequests, Partit
         /** Each starts a periodic task. */
         final List<Runnable> periodic = new CopyOnWriteArrayList<>();
 
+        final AtomicInteger appendTasks = new AtomicInteger();
         volatile boolean readsAtOnce;
 
         Workers() {
@@ -483,6 +486,7 @@ public final class TestNode implements AutoCloseable, ControllerRequests, Partit
                     return Future.failedFuture(e);
                 }
             }
+            appendTasks.addAndGet(lane == Lane.APPEND ? 1 : 0);
             return lane == Lane.APPEND || lane == Lane.TAIL ? super.submit(lane, disk, work) : submit(work);
         }
 
