@@ -78,7 +78,7 @@ final class SimulatedDisk {
     private Future<Boolean> sync(int log) {
         long bytes = unwritten[log];
         unwritten[log] = 0;
-        freeAtMs = Math.max(freeAtMs, clock.monotonicMs()) + 1_000.0 * bytes / MIB / mibPerSecond;
+        freeAtMs = Math.max(freeAtMs, (double) clock.monotonicMs()) + 1_000.0 * bytes / MIB / mibPerSecond;
         Sync sync = new Sync(freeAtMs + roundTripMs, bytes, Promise.promise());
         syncs.add(sync);
         return sync.result().future();
