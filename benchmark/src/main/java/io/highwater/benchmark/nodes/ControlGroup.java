@@ -76,7 +76,7 @@ public final class ControlGroup {
     }
 
     /**
-     * Version 1 counts the kernel's write-back for the root group, whoever wrote the pages. So there the rules go to
+     * With cgroup v1, the kernel's write-back counts for the root group, whoever wrote the pages. So the rules go to
      * the root group and to the one that the node inherits, and nothing but the node may use the device.
      *
      * @param device its major and minor number, with a colon between them

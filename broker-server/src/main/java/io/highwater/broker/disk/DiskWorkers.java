@@ -140,7 +140,7 @@ public class DiskWorkers implements AutoCloseable {
         return submitTo(threads, work);
     }
 
-    /** The workers for one read of a fetch. The question is asked once, when they are first needed. */
+    /** The workers for one read of a fetch. {@code isFarBehind} chooses the lane once, when they are first needed. */
     public final ReadSequence.Workers readers(BooleanSupplier isFarBehind) {
         return new ReadSequence.Workers() {
             private @Nullable Lane lane;

@@ -112,7 +112,7 @@ public final class LogSlice {
 
     /**
      * The bytes, read-only and without a copy; each call returns a new view. Must not be accessed after
-     * {@link #release()}. Whoever uses them later than at once asks {@link #isInMemory} first.
+     * {@link #release()}. A caller that does not use them immediately must check {@link #isInMemory} first.
      */
     public ByteBuffer view() {
         return bytes.duplicate();
