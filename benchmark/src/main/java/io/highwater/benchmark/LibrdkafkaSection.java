@@ -48,7 +48,7 @@ record LibrdkafkaSection(double length, double size) {
                 "highest-" + partitions,
                 title(partitions) + ", highest rate",
                 new Alternation(0, 0, (int) Math.ceil(length), 0),
-                cluster -> new HighestRateLoad(cluster, partitions));
+                cluster -> new HighestRateLoad(cluster, partitions, length));
     }
 
     static String title(int partitions, int rate, Until until) {

@@ -51,6 +51,7 @@ record Section(String name, int nodes, boolean tls, boolean freshNodes, List<Sce
             case BusyDiskSections.BEYOND_MEMORY -> BeyondMemoryLoad.NODE_SETTINGS;
             case Sections.ADD_BROKER -> AddBrokerLoad.nodeSettings();
             case Sections.START, Sections.WAITS -> StartLoad.NODE_SETTINGS;
+            case LibrdkafkaSection.NAME -> LibrdkafkaClient.NODE_SETTINGS;
             case FleetSection.NAME -> FleetSection.NODE_SETTINGS;
             default -> Map.of();
         };

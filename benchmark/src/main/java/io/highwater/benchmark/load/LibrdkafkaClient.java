@@ -8,6 +8,7 @@ import io.highwater.benchmark.nodes.MeasuredTopic;
 import io.highwater.benchmark.nodes.OpenClients;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -18,10 +19,13 @@ public final class LibrdkafkaClient {
     public static final int MAX_P99_MS = 100;
     public static final String HIGHEST_RATE = "records/s with p99 under " + MAX_P99_MS + " ms";
 
+    /** With these settings, the nodes enforce {@link #shortLog} in time. */
+    public static final Map<String, Object> NODE_SETTINGS = Map.of("log.retention.check.interval.ms", 1_000);
+
     private static final String PYTHON = System.getenv().getOrDefault("PYTHON", "python3");
 
-    /** A trial of a rate takes a second, but ends here, because the logs may be in memory. */
-    private static final int MAX_TRIAL_RECORDS = 250_000;
+    private static final int CONFIRMATION_SECONDS = 30;
+    private static final int SHORT_LOG_BYTES = 256 << 20;
 
     private final MeasuredTopic topic;
     private final Process process;
@@ -79,13 +83,24 @@ public final class LibrdkafkaClient {
         return writes;
     }
 
-    /** The highest rate whose p99 is under {@link #MAX_P99_MS}. */
-    public int highestRate() throws IOException {
-        return RateSearch.highest(perSecond -> {
-            int records = Math.min(perSecond, MAX_TRIAL_RECORDS);
-            Writes writes = ask(perSecond, records, 3 * MAX_P99_MS);
-            return writes.records == records && writes.latencies.getValueAtPercentile(99) < MAX_P99_MS * 1_000L;
-        });
+    /** The settings of a topic that keeps only its active segments, because a trial can write more than memory holds. */
+    public static Map<String, String> shortLog(int partitions) {
+        return Map.of("segment.bytes", Integer.toString(SHORT_LOG_BYTES / partitions), "retention.bytes", "1");
+    }
+
+    /** The highest rate whose p99 is under {@link #MAX_P99_MS} for a second. */
+    public int estimateRate() throws IOException {
+        return RateSearch.estimate(perSecond -> sustains(perSecond, 1));
+    }
+
+    /**
+     * The highest rate whose p99 is under {@link #MAX_P99_MS} for half a minute.
+     *
+     * @param length shortens that time if it is below 1
+     */
+    public int confirmRate(int estimate, double length) throws IOException {
+        double seconds = CONFIRMATION_SECONDS * Math.min(1, length);
+        return RateSearch.confirm(estimate, perSecond -> sustains(perSecond, seconds));
     }
 
     /** Fails unless the topic has as many records as were sent. */
@@ -93,9 +108,15 @@ public final class LibrdkafkaClient {
         MeasuredLoad.expect("records in " + topic.name(), sent, topic.records());
     }
 
-    private Writes ask(int perSecond, int records, int giveUpMs) throws IOException {
+    private boolean sustains(int perSecond, double seconds) throws IOException {
+        int records = (int) Math.ceil(perSecond * seconds);
+        Writes writes = ask(perSecond, records, MAX_P99_MS);
+        return writes.records == records && writes.latencies.getValueAtPercentile(99) < MAX_P99_MS * 1_000L;
+    }
+
+    private Writes ask(int perSecond, int records, int maxP99Ms) throws IOException {
         process.outputWriter(UTF_8)
-                .append(perSecond + " " + records + " " + giveUpMs + "\n")
+                .append(perSecond + " " + records + " " + maxP99Ms + "\n")
                 .flush();
         return result();
     }

@@ -1,14 +1,18 @@
 package io.highwater.benchmark.measure;
 
 import java.io.IOException;
+import java.util.List;
+import java.util.stream.Stream;
 
-/** Finds the highest rate that passes a trial, to within a fifth, with about a dozen trials. */
+/** Finds the highest of some round rates that passes a trial: short trials estimate it, and long ones confirm it. */
 public final class RateSearch {
-    static final int MIN = 100;
-    static final int MAX = MIN << 14;
-
-    private static final int STEP = 4;
-    private static final int BISECTIONS = 3;
+    /** 0 stands for "not even the lowest", and is never tried. */
+    static final List<Integer> RATES = Stream.concat(
+                    Stream.of(0),
+                    Stream.of(1, 10, 100, 1_000, 10_000)
+                            .flatMap(scale ->
+                                    Stream.of(100, 150, 200, 300, 400, 500, 700).map(rate -> rate * scale)))
+            .toList();
 
     public interface Trial {
         boolean passes(int perSecond) throws IOException;
@@ -16,28 +20,39 @@ public final class RateSearch {
 
     private RateSearch() {}
 
-    /** Returns 0 if not even the lowest rate passes. */
-    public static int highest(Trial trial) throws IOException {
+    /** By bisection. */
+    public static int estimate(Trial trial) throws IOException {
         int passed = 0;
-        int failed = MIN;
-        while (passed < MAX && passesOnce(trial, failed)) {
-            passed = failed;
-            failed *= STEP;
-        }
-        for (int i = 0; i < BISECTIONS && passed > 0 && passed < MAX; i++) {
-            int between = (int) Math.sqrt((double) passed * failed);
-            if (passesOnce(trial, between)) {
+        int failed = RATES.size();
+        while (failed - passed > 1) {
+            int between = (passed + failed) / 2;
+            if (passes(trial, between)) {
                 passed = between;
             } else {
                 failed = between;
             }
         }
-        return passed;
+        return RATES.get(passed);
     }
 
-    /** One pause of the machine must not end the search. */
-    private static boolean passesOnce(Trial trial, int perSecond) throws IOException {
-        boolean first = trial.passes(perSecond);
-        return first || trial.passes(perSecond);
+    /** Steps up or down from an earlier result, to a rate that passes while the next one fails. */
+    public static int confirm(int estimate, Trial trial) throws IOException {
+        int step = RATES.indexOf(estimate);
+        if (passes(trial, step)) {
+            while (step + 1 < RATES.size() && passes(trial, step + 1)) {
+                step++;
+            }
+        } else {
+            do {
+                step--;
+            } while (!passes(trial, step));
+        }
+        return RATES.get(step);
+    }
+
+    /** Tries twice, because one pause of the machine must not decide. */
+    private static boolean passes(Trial trial, int step) throws IOException {
+        boolean first = step == 0 || trial.passes(RATES.get(step));
+        return first || trial.passes(RATES.get(step));
     }
 }

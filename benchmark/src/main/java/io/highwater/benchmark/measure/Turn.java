@@ -18,6 +18,7 @@ public final class Turn {
 
     private final Map<String, Reading> readings = new LinkedHashMap<>();
     private final Set<String> withoutRatio = new HashSet<>();
+    private final Set<String> coarse = new HashSet<>();
     private double jitCores;
 
     /** An empty histogram for microseconds, precise to 1 %. */
@@ -66,6 +67,16 @@ public final class Turn {
 
     public boolean hasRatio(String figure) {
         return !withoutRatio.contains(figure);
+    }
+
+    /** The figure comes in large steps, so its ratio is only given roughly. */
+    public Turn coarse(String figure) {
+        coarse.add(figure);
+        return this;
+    }
+
+    public boolean isCoarse(String figure) {
+        return coarse.contains(figure);
     }
 
     public List<String> figures() {

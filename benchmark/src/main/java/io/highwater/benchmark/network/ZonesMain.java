@@ -9,6 +9,7 @@ import io.highwater.benchmark.nodes.MeasuredTopic;
 import io.highwater.benchmark.nodes.OpenClients;
 import io.highwater.benchmark.nodes.Poll;
 import io.highwater.benchmark.nodes.RoutedCluster;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
@@ -38,8 +39,10 @@ public final class ZonesMain {
     public static void main(String[] words) {
         IsolatedProcess.run(words, process -> {
             double length = Double.parseDouble(process.words().get(0));
-            RoutedCluster cluster =
-                    process.startCluster(List.of("log.segment.delete.delay.ms=100", "log.initial.task.delay.ms=100"));
+            List<String> settings =
+                    new ArrayList<>(List.of("log.segment.delete.delay.ms=100", "log.initial.task.delay.ms=100"));
+            LibrdkafkaClient.NODE_SETTINGS.forEach((name, value) -> settings.add(name + "=" + value));
+            RoutedCluster cluster = process.startCluster(settings);
             cluster.shareNamesWithPrograms();
             OpenClients clients = cluster.newClients(Map.of());
             Poll.until(
@@ -77,7 +80,9 @@ public final class ZonesMain {
         Turn turn = Turn.warm(new Stopwatch.Cost(1, 0, numbers[0], 0))
                 .value("p50, ms", numbers[1] / 1e3)
                 .value("p99, ms", numbers[2] / 1e3);
-        return numbers.length > 3 ? turn.value(LibrdkafkaClient.HIGHEST_RATE, numbers[3]) : turn;
+        return numbers.length > 3
+                ? turn.value(LibrdkafkaClient.HIGHEST_RATE, numbers[3]).coarse(LibrdkafkaClient.HIGHEST_RATE)
+                : turn;
     }
 
     private static String measure(RoutedCluster cluster, LibrdkafkaClient client, Row row, double length)
@@ -86,7 +91,9 @@ public final class ZonesMain {
         Stopwatch watch = cluster.stopwatch();
         Histogram micros = write(client, row, SECONDS * length);
         Stopwatch.Cost cost = watch.stop();
-        String highest = row.until == LibrdkafkaClient.Until.ACKNOWLEDGED ? " " + client.highestRate() : "";
+        String highest = row.until == LibrdkafkaClient.Until.ACKNOWLEDGED
+                ? " " + client.confirmRate(client.estimateRate(), length)
+                : "";
         client.verify();
         return cost.brokerJit() / cost.seconds() + " " + micros.getValueAtPercentile(50) + " "
                 + micros.getValueAtPercentile(99) + highest;
@@ -102,10 +109,9 @@ public final class ZonesMain {
     }
 
     private static LibrdkafkaClient open(OpenClients clients, String name, Row row) throws Exception {
-        clients.admin()
-                .createTopics(List.of(new NewTopic(name, row.partitions, (short) Layout.BROKERS.size())))
-                .all()
-                .get();
+        NewTopic described = new NewTopic(name, row.partitions, (short) Layout.BROKERS.size())
+                .configs(LibrdkafkaClient.shortLog(row.partitions));
+        clients.admin().createTopics(List.of(described)).all().get();
         MeasuredTopic topic = new MeasuredTopic(clients.admin(), name, row.partitions);
         Poll.until("the leaders of " + name, () -> topic.records() == 0);
         return new LibrdkafkaClient(clients, topic, row.until);

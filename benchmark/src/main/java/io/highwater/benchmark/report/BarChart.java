@@ -83,7 +83,7 @@ record BarChart(List<Panel> panels, String baseline, List<String> machines) {
                 ? " " + FigureRow.NOT_WARM + " JIT compilers still busy."
                 : "";
         List<String> notes = new ArrayList<>(List.of(
-                "Shorter is better. The figures are those of the manual's tables. Default settings unless stated."
+                "Shorter is better. The figures are rounded from the manual's tables. Default settings unless stated."
                         + notWarm,
                 "In the run of Memory, both have log.flush.scheduler.interval.ms=200."));
         notes.add("Start, Failover and the runs with three replicas have their logs in memory if there is room.");

@@ -3,6 +3,8 @@ package io.highwater.benchmark.report;
 import io.highwater.benchmark.measure.Alternation;
 import io.highwater.benchmark.measure.Estimate;
 import io.highwater.benchmark.measure.Turn;
+import java.math.BigDecimal;
+import java.math.MathContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -24,12 +26,18 @@ public record FigureRow(String scenario, String figure, String baseline, String 
                         new FigureRow(scenario, figure, number(estimate.baseline()), number(estimate.highwater()), ""));
                 continue;
             }
+            String ratio = "";
+            if (estimate.baseline() != 0) {
+                ratio = rounds.baseline().get(0).isCoarse(figure)
+                        ? "about " + rounded(estimate.ratio(), estimate.ratio() < 2 ? 2 : 1)
+                        : factor(estimate.ratio()) + spread;
+            }
             rows.add(new FigureRow(
                     scenario,
                     figure,
                     cell(estimate.baseline(), rounds.baseline()),
                     cell(estimate.highwater(), rounds.highwater()),
-                    estimate.baseline() == 0 ? "" : factor(estimate.ratio()) + spread));
+                    ratio));
         }
         return rows;
     }
@@ -53,6 +61,16 @@ public record FigureRow(String scenario, String figure, String baseline, String 
 
     static double value(String cell) {
         return Double.parseDouble(cell.replace(NOT_WARM, "").replace(",", ""));
+    }
+
+    /** The cell with two significant digits, and its mark. */
+    static String rounded(String cell) {
+        return rounded(value(cell), 2) + (cell.endsWith(NOT_WARM) ? NOT_WARM : "");
+    }
+
+    private static String rounded(double value, int digits) {
+        BigDecimal rounded = BigDecimal.valueOf(value).round(new MathContext(digits));
+        return String.format(Locale.ROOT, "%,." + Math.max(0, rounded.scale()) + "f", rounded);
     }
 
     private static String range(double low, double high) {

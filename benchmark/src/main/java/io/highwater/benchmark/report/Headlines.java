@@ -45,7 +45,9 @@ public final class Headlines {
     }
 
     private static Panel panel(String title, String detail, FigureRow row, String kafkaLabel) {
-        List<Bar> bars = List.of(new Bar(kafkaLabel, row.baseline()), new Bar("Highwater", row.highwater()));
+        List<Bar> bars = List.of(
+                new Bar(kafkaLabel, FigureRow.rounded(row.baseline())),
+                new Bar("Highwater", FigureRow.rounded(row.highwater())));
         return new Panel(title, detail, row.figure().substring(row.figure().lastIndexOf(' ') + 1), bars);
     }
 

@@ -1,6 +1,6 @@
 """The process behind LibrdkafkaClient. Arguments: SERVERS TOPIC PARTITIONS acked|read.
 
-For each input line "RECORDS_PER_SECOND RECORDS GIVE_UP_MS" it writes keyed records, and prints one line: how many it has
+For each input line "RECORDS_PER_SECOND RECORDS MAX_P99_MS" it writes keyed records, and prints one line: how many it has
 sent, its CPU time, and latencies, both in microseconds. A latency begins when the record is due. It ends with its input.
 """
 
@@ -48,12 +48,12 @@ def read():
         received.release()
 
 
-def write(per_second, records, give_up_s):
-    """Returns how many it has sent: fewer if a record has waited longer than give_up_s."""
+def write(per_second, records, max_p99_s):
+    """Returns how many it has sent: fewer if so many were late that the p99 must exceed max_p99_s."""
     stride = -(-per_second // MAX_TIMED_PER_SECOND)
     produce, key_count = producer.produce, len(KEYS)
     start = time.monotonic()
-    sent = 0
+    sent = checked = late = 0
     while sent < records and not errors and time.monotonic() - start < MAX_WAIT_S:
         end = min(records, sent + 1_000, int((time.monotonic() - start) * per_second) + 1)
         try:
@@ -68,7 +68,10 @@ def write(per_second, records, give_up_s):
             producer.poll(0.01)
         is_behind = time.monotonic() - start - sent / per_second > 0.001
         producer.poll(0 if is_behind else 0.001)
-        if latencies and latencies[-1] > give_up_s:
+        news = latencies[checked:]
+        checked += len(news)
+        late += sum(seconds > max_p99_s for seconds in news)
+        if late > records / stride / 100:
             break
     return sent
 
@@ -91,9 +94,9 @@ for index in range(int(partitions)):
 finish(int(partitions))
 print(partitions, 0, flush=True)
 for line in sys.stdin:
-    rate, count, give_up_ms = map(int, line.split())
+    rate, count, max_p99_ms = map(int, line.split())
     latencies.clear()
     cpu = time.process_time()
-    count = write(rate, count, give_up_ms / 1e3)
+    count = write(rate, count, max_p99_ms / 1e3)
     finish(count)
     print(count, *(round(seconds * 1e6) for seconds in [time.process_time() - cpu, *latencies]), flush=True)

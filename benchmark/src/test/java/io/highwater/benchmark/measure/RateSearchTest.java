@@ -9,19 +9,34 @@ import org.junit.jupiter.api.Test;
 
 class RateSearchTest {
     @Test
-    void findsEachLimitWithinAFifthAlthoughEachFirstTrialFails() throws IOException {
-        for (int next = RateSearch.MIN; next < RateSearch.MAX; next += next / 10) {
-            int limit = next;
-            Set<Integer> tried = new HashSet<>();
-
-            assertThat(RateSearch.highest(rate -> !tried.add(rate) && rate <= limit))
-                    .isBetween(limit * 4 / 5, limit);
+    void estimatesEachLimitAlthoughEachFirstTrialFails() throws IOException {
+        for (int limit : RateSearch.RATES) {
+            assertThat(RateSearch.estimate(passesTheSecondTimeUpTo(limit + 10))).isEqualTo(limit);
         }
     }
 
     @Test
-    void endsIfNoRateOrEveryRatePasses() throws IOException {
-        assertThat(RateSearch.highest(rate -> false)).isZero();
-        assertThat(RateSearch.highest(rate -> true)).isEqualTo(RateSearch.MAX);
+    void confirmsEachLimitFromEachEstimate() throws IOException {
+        for (int limit : RateSearch.RATES) {
+            for (int estimate : RateSearch.RATES) {
+                assertThat(RateSearch.confirm(estimate, passesTheSecondTimeUpTo(limit + 10)))
+                        .as("from %d", estimate)
+                        .isEqualTo(limit);
+            }
+        }
+    }
+
+    @Test
+    void aRateIsAtMostHalfAboveTheOneBefore() {
+        for (int step = 2; step < RateSearch.RATES.size(); step++) {
+            int before = RateSearch.RATES.get(step - 1);
+
+            assertThat(RateSearch.RATES.get(step)).isBetween(before + 1, before * 3 / 2);
+        }
+    }
+
+    private static RateSearch.Trial passesTheSecondTimeUpTo(int limit) {
+        Set<Integer> tried = new HashSet<>();
+        return rate -> !tried.add(rate) && rate <= limit;
     }
 }

@@ -58,9 +58,9 @@ class PerformancePageTest {
                 .contains("| time, s | 1,550† | 310 | 0.20 (0.20–0.20) |", "| 10.0† | 0.500 |")
                 .doesNotContain("9,876");
         assertThat(Files.readString(home.resolve("README.md")))
-                .contains("Kafka: 1,550 s†; Highwater: 310 s.", "Highwater: 0.500 s.");
+                .contains("Kafka: 1,600 s†; Highwater: 310 s.", "Highwater: 0.5 s.");
         Path chart = home.resolve(PerformancePage.CHART);
-        assertThat(Files.readString(chart)).containsPattern("'highwater' .* width='31'.*\n.*310 s");
+        assertThat(Files.readString(chart)).containsPattern("'highwater' .* width='30'.*\n.*310 s");
         assertThat(DocumentBuilderFactory.newInstance()
                         .newDocumentBuilder()
                         .parse(chart.toFile())
