@@ -104,6 +104,14 @@
       </properties>
     </profile>
     <profile>
+      <!-- The default tests, and the long tests with @Tag("portable"), which need only a JDK. -->
+      <id>portable</id>
+      <properties>
+        <groups>portable | !long</groups>
+        <test.skipped.tag>measure,mutation,soak</test.skipped.tag>
+      </properties>
+    </profile>
+    <profile>
       <!-- Only the tests with @Tag("mutation"): they break a rule on purpose, and check that a simulation notices. -->
       <id>mutation</id>
       <properties>

@@ -50,7 +50,7 @@ jobs:
           cache: maven
       - run: ./bin/highwater${{ matrix.suffix }} cluster up 3
       - run: ./bin/highwater${{ matrix.suffix }} cluster down
-      - run: ./mvnw${{ matrix.suffix }} -B -ntp verify
+      - run: ./mvnw${{ matrix.suffix }} -B -ntp verify -Pportable
 
   # These take programs from Debian, and some make namespaces and mounts as root.
   stage:

@@ -42,6 +42,7 @@ class WhyAtScaleTest {
     @ParameterizedTest
     @EnumSource(Failure.class)
     @Tag("long")
+    @Tag("portable")
     void aLostRackIsNamedFirstAndBriefly(Failure failure) {
         for (int size : SIZES) {
             for (String name : List.of("rack3", "", "%s.$1\\", "a\"\n\u001b[2J", "\u6771\u4eac")) {

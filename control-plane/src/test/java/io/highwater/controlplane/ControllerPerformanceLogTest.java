@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 @Tag("long")
+@Tag("portable")
 class ControllerPerformanceLogTest {
     @TempDir
     Path directory;

@@ -30,6 +30,7 @@ class DynamicQuorumTest {
 
     @Test
     @Tag("long")
+    @Tag("portable")
     void aControllerJoinsALoneNodeAndVotesThen() {
         try (TestNode first =
                         TestNode.combined(1, directory.resolve("1")).start().unfenced();
@@ -91,6 +92,7 @@ class DynamicQuorumTest {
 
     @Test
     @Tag("long")
+    @Tag("portable")
     void thePauseBetweenTwoNoOpRecordsIsNoMetadataLag() {
         try (TestNode first =
                         TestNode.combined(1, directory.resolve("1")).start().unfenced();

@@ -79,6 +79,7 @@ class QuorumTest {
     }
 
     @Test
+    @Tag("portable")
     void exactlyOneIsActiveAndAllAgreeWho() {
         await().untilAsserted(() -> assertThat(nodes.stream()
                         .map(node -> node.controlPlane.controllerId())
@@ -92,6 +93,7 @@ class QuorumTest {
     }
 
     @Test
+    @Tag("portable")
     void aRequestForwardedByAStandbyIsAnsweredByTheActiveController() {
         createOn(standby(), "orders");
 
@@ -99,6 +101,7 @@ class QuorumTest {
     }
 
     @Test
+    @Tag("portable")
     void theOthersElectASuccessorAndKeepEverything() {
         createOn(active(), "orders");
         TestNode gone = active();
@@ -113,6 +116,7 @@ class QuorumTest {
     }
 
     @Test
+    @Tag("portable")
     void theDeathOfTheActiveControllerIsNoticedBeforeAnyTimeout() {
         TestNode gone = active();
 
@@ -144,6 +148,7 @@ class QuorumTest {
     }
 
     @Test
+    @Tag("portable")
     void aBrokerThatStandsAsideLosesItsLeadershipsUntilItTakesPartAgain() {
         createOn(active(), "orders");
         PartitionView partition =
@@ -167,6 +172,7 @@ class QuorumTest {
     }
 
     @Test
+    @Tag("portable")
     void aBrokerIsLetGoWhenItsLeadershipHasMoved() {
         createOn(active(), "orders");
         TestNode leaver = nodes.stream()
@@ -183,6 +189,7 @@ class QuorumTest {
     }
 
     @Test
+    @Tag("portable")
     void aLeaderShrinksItsInSyncReplicasAndIsToldTheNewVersion() {
         createOn(active(), "orders");
         PartitionView partition =
@@ -210,6 +217,7 @@ class QuorumTest {
     }
 
     @Test
+    @Tag("portable")
     void nobodyIsInSyncAsTheBrokerItWasBeforeARestart() {
         createOn(active(), "orders");
         PartitionView partition =
@@ -250,6 +258,7 @@ class QuorumTest {
     }
 
     @Test
+    @Tag("portable")
     void aReplicasDirectoryIsRecorded() {
         createOn(active(), "orders");
         TestNode node = nodes.get(0);
@@ -265,6 +274,7 @@ class QuorumTest {
     }
 
     @Test
+    @Tag("portable")
     void aHeldReplicaGetsItsDirectoryOnlyWhenItIsReleased() {
         createOn(active(), "orders");
         createOn(active(), "other");
@@ -292,6 +302,7 @@ class QuorumTest {
     }
 
     @Test
+    @Tag("portable")
     void theAssignmentOfAReplicaThatIsElsewhereIsNotRepeatedForEver() {
         TestNode node = active();
         createOn(node, "single", 1);

@@ -90,6 +90,7 @@ class RegistrationTest {
 
     @Test
     @Tag("long")
+    @Tag("portable")
     void aSecondProcessWithTheSameNodeIdIsRefused() {
         try (TestNode first = broker(2, controller.identity.clusterId(), Map.of())
                         .start()

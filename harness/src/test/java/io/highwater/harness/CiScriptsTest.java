@@ -73,7 +73,6 @@ class CiScriptsTest {
                 .matcher(Files.readString(ROOT.resolve(".ci/run")))
                 .results()
                 .flatMap(list -> Stream.of(list.group(1).split("\\s+")))
-                .filter(stage -> !stage.equals("java-25")) // a workflow runs verify on both JDKs
                 .toList();
 
         assertThat(stages).contains("verify", "lifecycle");

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @HighwaterCluster
 @Tag("long")
+@Tag("portable")
 class ClearTest {
     @ParameterizedTest
     @ValueSource(strings = {"delete", "compact"})

@@ -52,6 +52,7 @@ class ConnectedClientsTest {
     }
 
     @Test
+    @Tag("portable")
     void aDeclaredTopicIsOnlyEmptied() throws Exception {
         try (HighwaterTestCluster cluster = builder(1).topic(ORDERS, 1).start()) {
             inRounds(cluster, kind -> true, round -> cluster.reset());
@@ -77,6 +78,7 @@ class ConnectedClientsTest {
     }
 
     @Test
+    @Tag("portable")
     @HighwaterCluster
     void aNewConsumerWithTheIdOfAClosedOneMaySeek(HighwaterTestCluster cluster) {
         for (int round = 0; round < 2; round++) {
@@ -109,6 +111,7 @@ class ConnectedClientsTest {
 
     /** A member repeats a failed commit until its rebalance times out, and does not look for the topic's new id. */
     @ParameterizedTest
+    @Tag("portable")
     @ValueSource(booleans = {true, false})
     void aCommitFailsOnlyForATopicThatTheTestHasDeletedItself(boolean byTheKit) throws Exception {
         try (HighwaterTestCluster cluster = builder(1).start();

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** All members have the same client id, as those of librdkafka have by default. */
 @HighwaterCluster(topics = "orders")
 @Tag("long")
+@Tag("portable")
 class EndedMembersTest {
     private static final List<String> KINDS =
             List.of("classic", "static", "consumer", "static-consumer", "share", "streams");

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.TestInfo;
 /** Each fault has its effect on stock clients. */
 @HighwaterCluster(brokers = 3, config = "offsets.topic.num.partitions=3")
 @Tag("long")
+@Tag("portable")
 class FaultsTest {
     private final HighwaterTestCluster cluster;
     private final String topic;

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("long")
+@Tag("portable")
 class HighwaterTestClusterTest {
     @Test
     void aRecordIsWrittenAndRead() {

@@ -44,6 +44,7 @@ class ReplicationTest {
 
     /** It has a cluster of its own, where followers stay in sync however long the steps take. */
     @Test
+    @Tag("portable")
     @HighwaterCluster(
             brokers = 3,
             config = {
@@ -97,6 +98,7 @@ class ReplicationTest {
     }
 
     @Test
+    @Tag("portable")
     void noRecordIsLostWhenTheLeaderDies() {
         cluster.createTopic(topic, 1, 3);
         TestClients.write(cluster, topic, "a", "b");
@@ -114,6 +116,7 @@ class ReplicationTest {
     }
 
     @Test
+    @Tag("portable")
     void aDisconnectedFollowerLeavesTheInSyncReplicasAndJoinsAgain() {
         Roles roles = roles();
         cluster.createTopic(topic, roles.assignment(), Map.of());

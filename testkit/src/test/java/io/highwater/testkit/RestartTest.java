@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
         brokers = 3,
         config = {"broker.session.timeout.ms=60000", "initial.broker.registration.timeout.ms=30000"})
 @Tag("long")
+@Tag("portable")
 class RestartTest {
     private final HighwaterTestCluster cluster;
 

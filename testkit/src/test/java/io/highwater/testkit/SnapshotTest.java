@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("long")
+@Tag("portable")
 class SnapshotTest {
     private static final Map<String, String> SMALL_SEGMENTS = Map.of("segment.bytes", "1048576");
     private static final String LARGE = "x".repeat(600_000);

@@ -60,6 +60,7 @@ import org.junit.jupiter.api.Test;
             "super.users=User:ANONYMOUS"
         })
 @Tag("long")
+@Tag("portable")
 class VisibleChangesTest {
 
     private final HighwaterTestCluster cluster;

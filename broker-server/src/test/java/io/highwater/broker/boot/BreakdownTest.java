@@ -61,6 +61,7 @@ class BreakdownTest {
     @ParameterizedTest
     @EnumSource
     @Tag("long")
+    @Tag("portable")
     void theNodeStopsByItselfWithoutMarkingItsDirectoryClean(Place place) {
         Broker broker = start("a", stop);
 
@@ -106,6 +107,7 @@ class BreakdownTest {
 
     @Test
     @Tag("long")
+    @Tag("portable")
     void aBreakdownEndsAnOrderlyStopThatHangs() {
         List<String> ran = new CopyOnWriteArrayList<>();
         CountDownLatch end = new CountDownLatch(1);

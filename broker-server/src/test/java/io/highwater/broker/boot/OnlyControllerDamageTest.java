@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The only controller has nobody to copy its metadata log from: it refuses to start, and the manual's steps help. */
 @Tag("long")
+@Tag("portable")
 class OnlyControllerDamageTest {
     @TempDir
     private Path directory;

@@ -56,6 +56,7 @@ class WaitsTest {
 
     @Test
     @Tag("long")
+    @Tag("portable")
     void aStopThatHangsNamesItsStepAndEnds() {
         CountDownLatch released = new CountDownLatch(1);
         CompletableFuture<Boolean> begun = new CompletableFuture<>();

@@ -34,6 +34,7 @@ class SeededFuzzTest {
     @ParameterizedTest
     @EnumSource
     @Tag("long")
+    @Tag("portable")
     void eachParserEndsWithAValueOrItsDeclaredError(FuzzTarget target, @TempDir Path scratch) throws Exception {
         for (Parser parser : target.parsers(scratch)) {
             List<Input> seeds = parser.seeds();

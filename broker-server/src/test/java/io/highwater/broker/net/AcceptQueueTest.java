@@ -47,6 +47,7 @@ class AcceptQueueTest {
     }
 
     @ParameterizedTest
+    @Tag("portable")
     @ValueSource(booleans = {true, false})
     void aFloodLosesItsOldestConnectionsAndOthersKeepTheirs(boolean epoll) throws Exception {
         floodBusyLoops(epoll, AcceptQueue.MAX_HANDED_OVER);
@@ -84,6 +85,7 @@ class AcceptQueueTest {
     }
 
     @ParameterizedTest
+    @Tag("portable")
     @ValueSource(booleans = {true, false})
     void aBurstThatFitsIsServedWhole(boolean epoll) throws Exception {
         floodBusyLoops(epoll, CAPACITY - 1);
@@ -96,6 +98,7 @@ class AcceptQueueTest {
     }
 
     @ParameterizedTest
+    @Tag("portable")
     @ValueSource(booleans = {true, false})
     void waitingClientsAreTurnedAwayToo(boolean epoll) throws Exception {
         floodBusyLoops(epoll, FITTING + 1);
@@ -110,6 +113,7 @@ class AcceptQueueTest {
     }
 
     @ParameterizedTest
+    @Tag("portable")
     @ValueSource(booleans = {true, false})
     void waitingConnectionsCloseWithTheListener(boolean epoll) throws Exception {
         floodBusyLoops(epoll, FITTING + 1);
@@ -124,6 +128,7 @@ class AcceptQueueTest {
 
     /** The loop that accepts closes its socket, and hears of free places only when Vert.x has given up its loops. */
     @ParameterizedTest
+    @Tag("portable")
     @ValueSource(booleans = {true, false})
     void noWaitingConnectionIsHandedOverAfterTheClose(boolean epoll) throws Exception {
         floodBusyLoops(epoll, FITTING + 1);
@@ -160,6 +165,7 @@ class AcceptQueueTest {
     }
 
     @ParameterizedTest
+    @Tag("portable")
     @ValueSource(booleans = {true, false})
     void oneStuckLoopDoesNotStopTheOther(boolean epoll) throws Exception {
         start(epoll);

@@ -41,6 +41,7 @@ class SocketTransportTest {
     @ParameterizedTest(name = "{0} requests, reset: {1}")
     @CsvSource({"1, false", "1, true", "2, false", "2, true", "20, false", "20, true"})
     @Tag("long")
+    @Tag("portable")
     void writesThatWaitAreHandledAfterTheirClientHasLeft(int requests, boolean resets) throws Exception {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         for (int i = 0; i < requests; i++) {

@@ -33,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ParameterizedClass(name = "{0}")
 @ValueSource(strings = {"SunJSSE", "BoringSSL"})
 @Tag("long")
+@Tag("portable")
 class TlsEndTest {
     private static TestCertificates certificates;
     private static Map<String, String> key;

@@ -49,6 +49,7 @@ class DemoScriptTest {
     @ParameterizedTest
     @ValueSource(strings = {"INT", "TERM", "HUP"})
     @Tag("long")
+    @Tag("portable")
     void aSignalLeavesNoProcessAndNoData(String signal) throws Exception {
         assumeTrue(Script.gets(signal), "this JVM ignores the signal, and env cannot reset it");
         try (Script demo = demo("nothing")) {
@@ -82,6 +83,7 @@ class DemoScriptTest {
     @ParameterizedTest
     @ValueSource(strings = {"JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"})
     @Tag("long")
+    @Tag("portable")
     void theVariablesThatEachJvmReadsReachOnlyTheNodes(String name) throws Exception {
         List<String> variables = new ArrayList<>(variables("DemoTraffic"));
         variables.add(name + "=-Dfor.nodes");
@@ -95,6 +97,7 @@ class DemoScriptTest {
 
     @Test
     @Tag("long")
+    @Tag("portable")
     void aFolderIsUsedAgainOnlyWhenItsDemoHasEnded() throws Exception {
         try (Script first = demo("nothing")) {
             first.awaitOutput("Ctrl-C");

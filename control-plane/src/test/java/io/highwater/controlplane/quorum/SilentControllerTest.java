@@ -39,6 +39,7 @@ import org.junit.jupiter.api.Test;
 
 /** The test plays the controller. Requests have an hour, so only the watch for silence can end them. */
 @Tag("long")
+@Tag("portable")
 class SilentControllerTest {
     private static final int HOUR_MS = 3_600_000;
     private static final int READ_TIMEOUT_MS = 20_000;

@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * must agree with the log.
  */
 @Tag("long")
+@Tag("portable")
 class LeadershipSimulationTest {
     private static final int PARTITIONS = 3;
     private static final int GROUPS = 12;

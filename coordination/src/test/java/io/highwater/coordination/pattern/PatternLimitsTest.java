@@ -84,6 +84,7 @@ class PatternLimitsTest {
     @ParameterizedTest
     @MethodSource("growingPatterns")
     @Tag("long")
+    @Tag("portable")
     void theLargestThatPassesFitsTheStack(IntFunction<String> ofSize) {
         int passes = 1;
         int refused = MAX_CHARACTERS;

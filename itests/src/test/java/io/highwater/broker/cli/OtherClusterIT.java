@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** An advertised address, such as localhost, leads to another cluster from the machine of the command. */
 @Tag("long")
+@Tag("portable")
 class OtherClusterIT {
     private static HighwaterTestCluster meant;
     private static HighwaterTestCluster other;

@@ -91,6 +91,7 @@ class ProduceConsumeIT {
     }
 
     @ParameterizedTest(name = "seed {0}")
+    @Tag("portable")
     @MethodSource("seeds")
     void anyRecordKeepsItsBytesThroughConsumeAndProduce(long seed) {
         Random random = new Random(seed);
@@ -113,6 +114,7 @@ class ProduceConsumeIT {
     }
 
     @Test
+    @Tag("portable")
     void theFileOfThePageIsSentAgain(@TempDir Path directory) throws IOException {
         Path file = Files.writeString(directory.resolve("dead.jsonl"), """
             {"topic":"dead","partition":5,"offset":9,"timestamp":7,"transaction":"COMMITTED","key":"","value":null,\
@@ -128,6 +130,7 @@ class ProduceConsumeIT {
     }
 
     @ParameterizedTest
+    @Tag("portable")
     @CsvSource(delimiter = '|', textBlock = """
         {"value":"a","cut":true}              | has cut this record
         {"value":"a"                          | not one JSON object
@@ -149,6 +152,7 @@ class ProduceConsumeIT {
     }
 
     @ParameterizedTest
+    @Tag("portable")
     @CsvSource({"200000, too large", "2000000, too large", "8000000, no line end"})
     void aLongLineIsNamedWithTheTrueCount(int length, String cause) {
         CommandRun run = run("produce TOPIC", "a\nb\n" + "c".repeat(length) + "\nd\n");
@@ -158,6 +162,7 @@ class ProduceConsumeIT {
     }
 
     @Test
+    @Tag("portable")
     void linesHaveKeysIfAskedAndCannotControlATerminal() {
         assertFails(
                 run("produce TOPIC --keys", "k\ta\tb\n\t\u001b[2J\nk\t\n \nnone"),
@@ -170,6 +175,7 @@ class ProduceConsumeIT {
     }
 
     @ParameterizedTest
+    @Tag("portable")
     @CsvSource({
         "--offset 1, 23",
         "--offset 9, ''",
@@ -185,6 +191,7 @@ class ProduceConsumeIT {
     }
 
     @Test
+    @Tag("portable")
     void deletedOffsetsAreNamedAndPassed() throws Exception {
         run("produce TOPIC", "a\nb");
         admin.deleteRecords(Map.of(new TopicPartition(topic, 0), RecordsToDelete.beforeOffset(1)))
@@ -198,6 +205,7 @@ class ProduceConsumeIT {
     }
 
     @Test
+    @Tag("portable")
     void itEndsBehindAbortedRecordsAndBeforeAnOpenTransaction() throws Exception {
         run("produce TOPIC", "a");
         try (var producer = producer(Map.of("transactional.id", topic))) {
@@ -217,6 +225,7 @@ class ProduceConsumeIT {
     }
 
     @Test
+    @Tag("portable")
     void onlyWhatIsPrintedForAGroupIsCommitted() throws IOException {
         run("produce TOPIC", "a\nb\nc");
         OutputStream closed = OutputStream.nullOutputStream();
@@ -232,6 +241,7 @@ class ProduceConsumeIT {
 
     /** Without it, the next reader would not notice that an unclean election has replaced records before the offset. */
     @ParameterizedTest
+    @Tag("portable")
     @ValueSource(strings = {"--count 1", "--count 2"})
     void aCommitHasTheLeaderEpoch(String count) throws Exception {
         run("produce TOPIC", "a\nb");
@@ -247,6 +257,7 @@ class ProduceConsumeIT {
     }
 
     @Test
+    @Tag("portable")
     void itFollowsNewPartitionsUntilASignal() throws Exception {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         var following = CompletableFuture.supplyAsync(() -> run(
@@ -265,6 +276,7 @@ class ProduceConsumeIT {
     }
 
     @Test
+    @Tag("portable")
     void aGroupThatBeginsElsewhereMovesWithoutARecord() {
         run("produce TOPIC", "a");
         consume(" --group TOPIC --from end");
@@ -274,6 +286,7 @@ class ProduceConsumeIT {
     }
 
     @ParameterizedTest
+    @Tag("portable")
     @CsvSource({"0, 1", "1, 1", "2, 2", "3, 3", "1000, 3"})
     void aGroupIsMovedOnlyToAnOffsetThatExists(long asked, long committed) throws Exception {
         TopicPartition partition = new TopicPartition(topic, 0);
@@ -293,6 +306,7 @@ class ProduceConsumeIT {
     }
 
     @Test
+    @Tag("portable")
     void anErrorOfTheJvmIsNoEndOfTheInput() {
         InputStream failing = new FilterInputStream(InputStream.nullInputStream()) {
             @Override
@@ -349,6 +363,7 @@ class ProduceConsumeIT {
     }
 
     @Test
+    @Tag("portable")
     void aTypedLineIsSentAtOnceAndASignalEndsWithTheCount() throws Exception {
         try (PipedOutputStream keyboard = new PipedOutputStream()) {
             InputStream in = new PipedInputStream(keyboard);
@@ -364,6 +379,7 @@ class ProduceConsumeIT {
     }
 
     @Test
+    @Tag("portable")
     void whatDoesNotExistIsNamed() {
         assertFails(run("consume none", ""), "there is no topic none");
         assertFails(run("consume TOPIC --partition 1", ""), "has no partition 1");
@@ -373,6 +389,7 @@ class ProduceConsumeIT {
 
     /** The writer ends first, and the signal comes while the command has already seen that end. */
     @ParameterizedTest
+    @Tag("portable")
     @CsvSource({
         "'', 'a\nhal', 1",
         "--keys, 'k\ta\nk\thal', 1",
@@ -408,6 +425,7 @@ class ProduceConsumeIT {
     }
 
     @ParameterizedTest
+    @Tag("portable")
     @ValueSource(strings = {"", "--keys", "--separator ::"})
     void theFirstRecordThatLinesCannotKeepIsNamed(String option) {
         run("produce TOPIC --json", "{\"key\":\"k\",\"value\":\"v\"}\n" + "{\"key\":\"k\",\"value\":null}\n".repeat(2));
@@ -419,6 +437,7 @@ class ProduceConsumeIT {
     }
 
     @ParameterizedTest
+    @Tag("portable")
     @CsvSource(delimiter = '|', textBlock = """
         {~  "id": 1~}~                                              | --whole
         [{"id": 1,~"a": 2}]                                         | --whole
@@ -448,6 +467,7 @@ class ProduceConsumeIT {
     }
 
     @Test
+    @Tag("portable")
     void theOutputOfKcatIsNamedWithAndWithoutJson() {
         String line = "{\"topic\":\"t\",\"partition\":0,\"offset\":0,\"tstype\":\"create\",\"payload\":\"a\"}\n";
 
@@ -456,6 +476,7 @@ class ProduceConsumeIT {
     }
 
     @Test
+    @Tag("portable")
     void bytesThatAreNoTextAreSentWholeWithKeyAndHeaders() {
         byte[] bytes = {-2, 10, 0, 13};
         OutputStream none = OutputStream.nullOutputStream();
@@ -471,6 +492,7 @@ class ProduceConsumeIT {
     }
 
     @ParameterizedTest
+    @Tag("portable")
     @CsvSource(delimiter = '|', textBlock = """
         retention.ms=604800000               | 1799039871                  | 1 | append 000
         retention.ms=604800000               | 1799039871,"offset":0       | 0 | older than the retention
@@ -500,6 +522,7 @@ class ProduceConsumeIT {
 
     /** The command is held in its first output, so it cannot see the time without a topic. */
     @ParameterizedTest
+    @Tag("portable")
     @CsvSource({"1, --follow", "2, --follow", "4, --follow", "4, --follow --group TOPIC", "4, --group TOPIC", "4, ''"})
     void aTopicThatIsCreatedAgainEndsItsReader(int newRecords, String options) throws Exception {
         run("produce TOPIC", "old\nold\n");
@@ -530,6 +553,7 @@ class ProduceConsumeIT {
     }
 
     @Test
+    @Tag("portable")
     void theLastRecordsAreFoundBehindMarkersAndAcrossPartitions() throws Exception {
         admin.createPartitions(Map.of(topic, NewPartitions.increaseTo(3))).all().get();
         cluster.awaitSameMetadata();
@@ -560,6 +584,7 @@ class ProduceConsumeIT {
      * If a part of a call is refused, the error has the first word of its replacement.
      */
     @ParameterizedTest
+    @Tag("portable")
     @CsvSource(delimiter = '|', textBlock = """
         produce --topic TOPIC                                  |                                                      |               | :k:4
         produce --topic TOPIC                                  | --property parse.key=true --property key.separator=: | --separator : | k:4
@@ -609,6 +634,7 @@ class ProduceConsumeIT {
     }
 
     @Test
+    @Tag("portable")
     @EnabledOnOs(OS.LINUX)
     void itStopsFollowingAQuietTopicWhenItsPipeHasNoReader() throws Exception {
         run("produce TOPIC", "a\n");
@@ -628,6 +654,7 @@ class ProduceConsumeIT {
     }
 
     @Test
+    @Tag("portable")
     void fromBeginningLeavesTheOffsetsOfAGroupAlone() {
         run("produce TOPIC", "a\nb\n");
         consume(" --group TOPIC --from-beginning --max-messages 1");
@@ -636,6 +663,7 @@ class ProduceConsumeIT {
     }
 
     @Test
+    @Tag("portable")
     void aSettingThatTheClientRefusesIsNoFaultOfTheCluster() {
         assertFails(run("produce TOPIC --set acks=2", ""), "the settings of the client cannot be used", "acks");
         assertFails(run("consume TOPIC --set isolation.level=x", ""), "the settings of the client cannot be used");

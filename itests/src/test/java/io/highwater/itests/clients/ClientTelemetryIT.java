@@ -102,6 +102,7 @@ class ClientTelemetryIT {
     }
 
     @Test
+    @Tag("portable")
     void aSubscriptionIsAllThatMetricsAndExportersNeed() throws Exception {
         cluster.createTopic("orders", 1);
         set(SUBSCRIPTION, Map.of("metrics", "*", "interval.ms", "200", "match", "client_id=shop-.*"));

@@ -32,6 +32,7 @@ class HistoryIT {
             "org.apache.kafka.common.security.plain.PlainLoginModule required username=broker password=broker";
 
     @Test
+    @Tag("portable")
     @HighwaterCluster(
             config = {
                 "highwater.http.port=0",

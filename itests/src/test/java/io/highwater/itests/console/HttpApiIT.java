@@ -62,6 +62,7 @@ class HttpApiIT {
     }
 
     @Test
+    @Tag("portable")
     void aRestartedBrokerIsReadyBeforeItIsInSync() {
         cluster.createTopic(topic, List.of(List.of(1, 2, 3)), Map.of());
         TestBroker restarted = cluster.broker(2);
@@ -82,6 +83,7 @@ class HttpApiIT {
     }
 
     @Test
+    @Tag("portable")
     void everyBrokerReturnsTheStateOfAllReplicasOfAPartition() {
         cluster.createTopic(topic, List.of(List.of(1, 2, 3)), Map.of("min.insync.replicas", "2"));
         write("a", "b");
@@ -160,6 +162,7 @@ class HttpApiIT {
     }
 
     @Test
+    @Tag("portable")
     void theDeathOfABrokerIsReportedWithItsCause() {
         cluster.createTopic(topic, List.of(List.of(1, 2, 3)), Map.of());
         write("a");
@@ -188,6 +191,7 @@ class HttpApiIT {
     }
 
     @Test
+    @Tag("portable")
     void eventsContinueAfterTheLastOne() {
         cluster.createTopic(topic, 1, 3);
         cluster.awaitSameMetadata();
@@ -213,6 +217,7 @@ class HttpApiIT {
     }
 
     @Test
+    @Tag("portable")
     void aNewStreamContinuesAfterTheLastEventOfTheOldOne() {
         cluster.createTopic(topic, 1, 3);
         JsonObject last;
@@ -234,6 +239,7 @@ class HttpApiIT {
     }
 
     @Test
+    @Tag("portable")
     void theLagOfAGroupIsHighWatermarkMinusCommittedOffset() {
         cluster.createTopic(topic, 1, 3);
         write("a", "b", "c");
@@ -261,6 +267,7 @@ class HttpApiIT {
     }
 
     @Test
+    @Tag("portable")
     void openTransactionsAreListedWithWhatTheyHoldBack() {
         cluster.createTopic(topic, List.of(List.of(2, 3, 1)), Map.of());
         try (KafkaProducer<String, String> producer =
@@ -304,6 +311,7 @@ class HttpApiIT {
     }
 
     @Test
+    @Tag("portable")
     void lintFindsSettingsThatCanLoseRecords() throws Exception {
         cluster.createTopic(topic, List.of(List.of(2)), Map.of());
         try (KafkaProducer<String, String> producer =
@@ -325,6 +333,7 @@ class HttpApiIT {
     }
 
     @Test
+    @Tag("portable")
     void errorsAreASentence() {
         cluster.createTopic(topic, 1, 1);
         cluster.awaitSameMetadata();
@@ -346,6 +355,7 @@ class HttpApiIT {
     }
 
     @Test
+    @Tag("portable")
     void requestsWithoutTheirBodyDoNotBlockOthers() {
         TestBroker broker = cluster.broker(1);
         HttpRequest question = HttpRequest.newBuilder(Http.uri(broker, "/api/local"))
@@ -385,6 +395,7 @@ class HttpApiIT {
     }
 
     @Test
+    @Tag("portable")
     void aSeventeenthStreamIsRefused() {
         List<LiveEvents> open = new ArrayList<>();
         try {

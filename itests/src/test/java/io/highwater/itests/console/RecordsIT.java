@@ -41,6 +41,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code /api/records}: what it shows, and to whom. */
 @Tag("long")
+@Tag("portable")
 class RecordsIT {
     private static final String PLAIN = "org.apache.kafka.common.security.plain.PlainLoginModule required";
     private static final String TOKEN = "a-token-for-this-test";

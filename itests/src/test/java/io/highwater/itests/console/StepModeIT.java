@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
         brokers = 3,
         config = {"highwater.http.port=0", "highwater.step.enabled=true"})
 @Tag("long")
+@Tag("portable")
 class StepModeIT {
     private static final String TOPIC = "steps";
 

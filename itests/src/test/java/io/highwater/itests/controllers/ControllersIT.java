@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Test;
         brokers = 3,
         config = {"leader.imbalance.check.interval.seconds=1", "broker.session.timeout.ms=4000"})
 @Tag("long")
+@Tag("portable")
 class ControllersIT {
     private static final String FEATURE = "transaction.version";
 

@@ -65,6 +65,7 @@ class RepairIT {
     }
 
     @Test
+    @Tag("portable")
     void replicasThatAreAllDamagedRepairEachOther() throws Exception {
         List<String> written = write("all", List.of(1, 2, 3));
         byte[] whole = Files.readAllBytes(segment(1, "all"));
@@ -128,6 +129,7 @@ class RepairIT {
     }
 
     @Test
+    @Tag("portable")
     void anOnlyReplicaStartsBehindItsDeletedOldestSegment() throws Exception {
         cluster.createTopic("oldest", List.of(List.of(3)), Map.of("segment.bytes", "1048576"));
         Clients.write(
@@ -145,6 +147,7 @@ class RepairIT {
     }
 
     @Test
+    @Tag("portable")
     void abortedRecordsStayHiddenWhenTheirMarkerIsGivenUpAndTheBytesAreKept() throws Exception {
         cluster.createTopic("aborted", List.of(List.of(3)), Map.of());
         try (var producer = Clients.producer(cluster.bootstrapServers(), Map.of("transactional.id", "writer"))) {
@@ -227,6 +230,7 @@ class RepairIT {
     }
 
     @Test
+    @Tag("portable")
     void aBatchThatTheTestKitDamagesIsRepairedAndRead() throws Exception {
         List<String> written = write("kit", List.of(1, 2, 3));
 
@@ -238,6 +242,7 @@ class RepairIT {
     }
 
     @Test
+    @Tag("portable")
     void aReplicaShowsItsDamagedRange() throws Exception {
         write("shown", List.of(1));
 
@@ -254,6 +259,7 @@ class RepairIT {
     }
 
     @Test
+    @Tag("portable")
     void aMistypedLossIsRefused() {
         assertThatThrownBy(() -> accept("--add-config 'highwater.accepted.losses=[orders-0:5]'"))
                 .hasMessageContaining("orders-0:5")
@@ -261,6 +267,7 @@ class RepairIT {
     }
 
     @Test
+    @Tag("portable")
     void anAcceptedLossOfOtherOffsetsIsNamed() throws Exception {
         write("unfit", List.of(2));
         damage(2, "unfit", 4, 5);

@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.EnumSource;
             "group.consumer.assignment.interval.ms=0"
         })
 @Tag("long")
+@Tag("portable")
 class CoordinatorLossIT {
     private final HighwaterTestCluster cluster;
 

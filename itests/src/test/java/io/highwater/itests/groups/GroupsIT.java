@@ -52,6 +52,7 @@ import org.junit.jupiter.params.provider.EnumSource;
             "group.consumer.assignment.interval.ms=0"
         })
 @Tag("long")
+@Tag("portable")
 class GroupsIT {
     private final HighwaterTestCluster cluster;
     private String topic = "";

@@ -23,6 +23,7 @@ import org.slf4j.LoggerFactory;
 /** The levels of loggers are those of the whole JVM. */
 @Isolated
 @Tag("long")
+@Tag("portable")
 class KafkaLoggersIT {
     private final Queue<String> lines = new ConcurrentLinkedQueue<>();
 

@@ -81,6 +81,7 @@ class MetricsIT {
      * of controllers.
      */
     @Test
+    @Tag("portable")
     void metricsForAlertsFollowTheInSyncReplicasUnderLoad() throws Exception {
         String topic = "alarms";
         cluster.createTopic(topic, List.of(List.of(1, 2, 3), List.of(1, 3, 2)), Map.of("min.insync.replicas", "2"));
@@ -116,6 +117,7 @@ class MetricsIT {
     }
 
     @Test
+    @Tag("portable")
     void bytesInBytesOutAndLogSizeCountTheReplicas() {
         String topic = "amplified";
         cluster.createTopic(topic, List.of(List.of(1, 2, 3), List.of(2, 3, 1), List.of(3, 1, 2)), Map.of());
@@ -153,6 +155,7 @@ class MetricsIT {
     }
 
     @Test
+    @Tag("portable")
     void theLagOfAGroupWithoutMembersIsReportedInRecordsAndTime() {
         String topic = "lagging";
         cluster.createTopic(topic, List.of(List.of(1, 2, 3), List.of(2, 3, 1)), Map.of());
@@ -183,6 +186,7 @@ class MetricsIT {
 
     /** As in {@code kafka-consumer-groups}: high watermark minus committed offset. */
     @Test
+    @Tag("portable")
     void theLagOfAGroupIsThatOfKafkasTool() throws Exception {
         String topic = "reckoned";
         TopicPartition partition = new TopicPartition(topic, 0);
@@ -210,6 +214,7 @@ class MetricsIT {
     }
 
     @Test
+    @Tag("portable")
     @HighwaterCluster(
             brokers = 2,
             config = {"highwater.http.port=0", "replica.lag.time.max.ms=1000"})
@@ -241,6 +246,7 @@ class MetricsIT {
 
     /** Brokers 1 to 3 are a majority of the controllers. */
     @Test
+    @Tag("portable")
     void aPartitionWithoutLeaderIsOfflineUntilAnUncleanElection() {
         String topic = "offline";
         String offline = "kafka_controller_kafkacontroller_offlinepartitionscount";
@@ -269,6 +275,7 @@ class MetricsIT {
 
     /** The group's coordinator has at most one replica of these partitions. It asks the leaders of the others. */
     @Test
+    @Tag("portable")
     void theLagOfAGroupIncludesPartitionsOfOtherBrokers() {
         String topic = "scattered";
         cluster.createTopic(topic, List.of(List.of(1), List.of(2), List.of(3)), Map.of());
@@ -324,6 +331,7 @@ class MetricsIT {
     }
 
     @Test
+    @Tag("portable")
     void clusterWideSeriesAreReportedByOneBroker() {
         String topic = "told";
         cluster.createTopic(topic, List.of(List.of(1, 2, 3), List.of(2, 3, 1)), Map.of());
@@ -343,6 +351,7 @@ class MetricsIT {
     }
 
     @Test
+    @Tag("portable")
     @HighwaterCluster(brokers = 1, config = "highwater.http.port=0")
     void aRestartedControllerShowsTheStateOfBrokersThatRegisteredBefore() {
         cluster.broker(1).restart();
@@ -373,6 +382,7 @@ class MetricsIT {
 
     /** {@code -Dhighwater.metrics.write=true} updates the document. */
     @Test
+    @Tag("portable")
     @EnabledOnOs(value = OS.LINUX, disabledReason = "some series come from /proc")
     void everySeriesIsDocumented() throws Exception {
         String topic = "documented";

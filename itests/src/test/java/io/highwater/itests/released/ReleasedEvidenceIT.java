@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * them anew. So each test causes a fault that only such a file can show.
  */
 @Tag("long")
+@Tag("portable")
 class ReleasedEvidenceIT {
     @TempDir
     Path directory;

@@ -85,6 +85,7 @@ class ElectionsIT {
 
     @Test
     @Tag("long")
+    @Tag("portable")
     void aStoppedPreferredReplicaIsNotElected() throws Exception {
         cluster.createTopic(topic, List.of(List.of(2, 3, 1)), Map.of());
         cluster.broker(2).stop();
@@ -112,6 +113,7 @@ class ElectionsIT {
      */
     @Test
     @Tag("long")
+    @Tag("portable")
     void withUncleanElectionEnabledAnOutOfSyncReplicaLeadsAtOnceAndConsumersAreReset() {
         try (KafkaConsumer<String, String> reader = Clients.consumer(cluster.bootstrapServers(), Map.of())) {
             reader.assign(List.of(new TopicPartition(topic, 0)));
@@ -127,6 +129,7 @@ class ElectionsIT {
 
     @Test
     @Tag("long")
+    @Tag("portable")
     void enablingUncleanElectionLaterElectsAnOutOfSyncReplica() throws Exception {
         leaderStopsWithFiveRecordsThatTheOtherReplicaLacks(Map.of());
         cluster.broker(3).start();
@@ -144,6 +147,7 @@ class ElectionsIT {
 
     @Test
     @Tag("long")
+    @Tag("portable")
     void anUncleanElectionNeedsALiveReplica() throws Exception {
         leaderStopsWithFiveRecordsThatTheOtherReplicaLacks(Map.of());
 
@@ -152,6 +156,7 @@ class ElectionsIT {
 
     @Test
     @Tag("long")
+    @Tag("portable")
     void anEligibleReplicaMayLeadAfterACleanShutdown() {
         cluster.createTopic(topic, List.of(List.of(2, 3)), Map.of("min.insync.replicas", "2"));
         List<String> written = Clients.writeNumbered(cluster.bootstrapServers(), topic, 0, 5, Map.of());

@@ -50,6 +50,7 @@ import org.junit.jupiter.api.TestInfo;
  * is in b.
  */
 @Tag("long")
+@Tag("portable")
 class FollowerReadsIT {
     private static final int NO_WAIT = 0;
     private static final int FOLLOWER_READS_FROM = 11;

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** Six brokers in three racks. */
 @Tag("long")
+@Tag("portable")
 class RackLossIT {
     private static final String TOPIC = "orders";
     private static final int PARTITIONS = 6;

@@ -50,6 +50,7 @@ import org.junit.jupiter.api.TestInfo;
             "broker.session.timeout.ms=4000"
         })
 @Tag("long")
+@Tag("portable")
 class ReassignmentIT {
     private final HighwaterTestCluster cluster;
     private String topic = "";

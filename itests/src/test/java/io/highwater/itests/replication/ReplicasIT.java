@@ -138,6 +138,7 @@ class ReplicasIT {
 
     @Test
     @Tag("long")
+    @Tag("portable")
     void retentionDeletesSegmentsOfAllReplicas() {
         create(Map.of("segment.bytes", Integer.toString(MEBIBYTE), "retention.ms", "3600000"), 1, 2);
         long twoHoursAgo = System.currentTimeMillis() - 7_200_000;
@@ -158,6 +159,7 @@ class ReplicasIT {
 
     @Test
     @Tag("long")
+    @Tag("portable")
     void theNumberOfFetchersFollowsItsSetting() throws Exception {
         try {
             set(ConfigResource.Type.BROKER, "", Map.of("num.replica.fetchers", "2"));
@@ -182,6 +184,7 @@ class ReplicasIT {
 
     @Test
     @Tag("long")
+    @Tag("portable")
     void theReplicationQuotaAppliesOnlyToReplicasThatAreNotInSync() throws Exception {
         create(
                 Map.of(

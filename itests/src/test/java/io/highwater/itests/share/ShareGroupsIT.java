@@ -77,6 +77,7 @@ class ShareGroupsIT {
     }
 
     @Test
+    @Tag("portable")
     void aNewGroupBeginsAtTheEndAndKeepsThatOffsetThroughAKill() throws Exception {
         write(0, 3);
         try (KafkaShareConsumer<String, String> consumer = consumer()) {
@@ -91,6 +92,7 @@ class ShareGroupsIT {
     }
 
     @Test
+    @Tag("portable")
     void aGroupCanBeginAtAnAge() throws Exception {
         configure(Map.of(RESET, "by_duration:PT1H"));
         long nowMs = System.currentTimeMillis();
@@ -105,6 +107,7 @@ class ShareGroupsIT {
     }
 
     @Test
+    @Tag("portable")
     void withReadCommittedAbortedRecordsAndMarkersAreNeitherDeliveredNorLag() throws Exception {
         configure(Map.of(RESET, "earliest", "share.isolation.level", "read_committed"));
         try (KafkaProducer<String, String> producer =
@@ -134,6 +137,7 @@ class ShareGroupsIT {
     }
 
     @Test
+    @Tag("portable")
     void rejectedAndTooOftenReleasedRecordsGoToANewDeadLetterTopic() throws Exception {
         String topic = "dlq." + name;
         configure(Map.of(
@@ -171,6 +175,7 @@ class ShareGroupsIT {
     }
 
     @Test
+    @Tag("portable")
     void aTopicThatIsNoDeadLetterQueueGetsNothingAndTheLossIsCounted() throws Exception {
         String topic = "dlq." + name;
         cluster.createTopic(topic, 1);
@@ -190,6 +195,7 @@ class ShareGroupsIT {
     }
 
     @Test
+    @Tag("portable")
     void aLockThatRunsOutWakesAnotherMember() throws Exception {
         configure(Map.of("share.record.lock.duration.ms", "1000"));
         write(0, 1);
@@ -205,6 +211,7 @@ class ShareGroupsIT {
     }
 
     @Test
+    @Tag("portable")
     void requestsAreCountedForTheirTopic() throws Exception {
         write(0, 1);
         setStartOffset(0);
@@ -222,6 +229,7 @@ class ShareGroupsIT {
     }
 
     @Test
+    @Tag("portable")
     void whileShareGroupsAreOffAFetchIsRefusedOnlyAfterItsWait() throws Exception {
         setShareVersion(0, UpgradeType.SAFE_DOWNGRADE);
         try (RawShareConsumer member = raw()) {
@@ -237,6 +245,7 @@ class ShareGroupsIT {
 
     /** Kafka goes on with what it has in memory while any session is open. */
     @Test
+    @Tag("portable")
     void newOffsetsHoldAlthoughAFormerMemberKeepsItsSession() throws Exception {
         write(0, 1);
         setStartOffset(0);
@@ -256,6 +265,7 @@ class ShareGroupsIT {
     }
 
     @Test
+    @Tag("portable")
     void offsetsOfAGroupWithMembersStayAndThoseOfAnEmptyOneCanBeDeleted() throws Exception {
         configure(Map.of(RESET, "earliest"));
         write(0, 2);
@@ -279,6 +289,7 @@ class ShareGroupsIT {
     }
 
     @Test
+    @Tag("portable")
     void aSessionBeyondTheLimitIsRefusedUntilAConnectionCloses() throws Exception {
         setStartOffset(0);
         List<RawShareConsumer> members = new ArrayList<>();
@@ -305,6 +316,7 @@ class ShareGroupsIT {
     }
 
     @Test
+    @Tag("portable")
     void aGroupThatNeverJoinedIsToldSo() throws Exception {
         setStartOffset(0);
         try (RawShareConsumer stranger = new RawShareConsumer(cluster.bootstrapServers(), "unknown", topicId())) {
@@ -316,6 +328,7 @@ class ShareGroupsIT {
     }
 
     @Test
+    @Tag("portable")
     void theQuotaOfConsumersHolds() throws Exception {
         var client = new ClientQuotaEntity(Map.of(ClientQuotaEntity.CLIENT_ID, "raw"));
         Clients.write(cluster.bootstrapServers(), List.of(new ProducerRecord<>(name, "x".repeat(500_000))), Map.of());

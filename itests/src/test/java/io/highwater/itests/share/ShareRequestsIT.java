@@ -49,6 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** ShareFetch and ShareAcknowledge on the wire. With {@code -Dhighwater.tested=KAFKA}, Kafka answers. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("long")
+@Tag("portable")
 class ShareRequestsIT {
     private BrokerProcess kafka;
     private HighwaterTestCluster highwater;

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
             "share.coordinator.cold.partition.snapshot.interval.ms=200"
         })
 @Tag("long")
+@Tag("portable")
 class ShareStateTopicIT {
     private static final String GROUP = "workers";
     private static final String TOPIC = "jobs";

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
         brokers = 3,
         config = {"auto.leader.rebalance.enable=false", "log.cleaner.backoff.ms=10"})
 @Tag("long")
+@Tag("portable")
 class CompactedReplicasIT {
     private static final String TOPIC = "prices";
     private static final int KEYS = 100;

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** What a compacted topic accepts. {@link KilledBrokerIT} interrupts compactions. */
 @Tag("long")
+@Tag("portable")
 class CompactionIT {
     private static final String TOPIC = "prices";
 

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class DirectoriesIT {
     @Test
+    @Tag("portable")
     void onlyThePartitionsOfAFailedDirectoryGetAnotherLeader(@TempDir Path temporary) throws Exception {
         assumeFalse(FileRules.OF_WINDOWS, "Windows renames no directory with open files");
         Path kept = temporary.resolve("kept");

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Clients do not notice that their leader's replica moves to another log directory. */
 @Tag("long")
+@Tag("portable")
 class MovesIT {
     private static final int MOVES = 2;
 

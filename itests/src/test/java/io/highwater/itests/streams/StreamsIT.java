@@ -68,6 +68,7 @@ class StreamsIT {
     }
 
     @Test
+    @Tag("portable")
     void everyWordIsCountedOnce(@TempDir Path state, @TempDir Path newState) {
         createTopics(protocol + "-lines", protocol + "-counts");
         KafkaStreams first = start("word-count", wordCount(), state);

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What metrics and the HTTP API say about tiered storage. */
 @Tag("long")
+@Tag("portable")
 class TieringVisibleIT {
     private static final String TOPIC = "orders";
     private static final String COPIES_FAIL = "highwater_tiering_failing_partitions{activity=\"copy\"}";

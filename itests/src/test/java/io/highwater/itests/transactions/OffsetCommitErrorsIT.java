@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /** What the coordinator of a transaction refuses, as TxnOffsetCommit reports it. */
 @Tag("long")
+@Tag("portable")
 class OffsetCommitErrorsIT {
     @Test
     void eachVersionGetsOnlyErrorsThatItKnows() throws Exception {

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.TestInfo;
         brokers = 3,
         config = {"transaction.state.log.num.partitions=3", "offsets.topic.num.partitions=3"})
 @Tag("long")
+@Tag("portable")
 class TransactionsIT {
     private final HighwaterTestCluster cluster;
     private String topic = "";

@@ -26,6 +26,7 @@ class RefusedClientsIT {
     Path directory;
 
     @Test
+    @Tag("portable")
     @HighwaterCluster(config = {"highwater.http.port=0", "offsets.topic.replication.factor=2"})
     void theTopicOfGroupsCannotBeCreated(HighwaterTestCluster cluster) {
         try (Stage stage = new Stage(cluster, directory, "orders")) {
@@ -42,6 +43,7 @@ class RefusedClientsIT {
     }
 
     @Test
+    @Tag("portable")
     @HighwaterCluster(config = {"highwater.http.port=0", "transaction.state.log.replication.factor=2"})
     void theTopicOfTransactionsCannotBeCreated(HighwaterTestCluster cluster) {
         var producer = Clients.producer(cluster.bootstrapServers(), Map.of("transactional.id", "teller"));

@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
         brokers = 2,
         config = {"highwater.http.port=0", "offsets.topic.num.partitions=1", "transaction.state.log.num.partitions=1"})
 @Tag("long")
+@Tag("portable")
 class StatedFactsIT {
     private final HighwaterTestCluster cluster;
     private final Admin admin;

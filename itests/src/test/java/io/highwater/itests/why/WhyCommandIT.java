@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code highwater why} with hostile names, with wrong usage, and against brokers that want a login. */
 @Tag("long")
+@Tag("portable")
 class WhyCommandIT {
     private static final String PLAIN = "org.apache.kafka.common.security.plain.PlainLoginModule required";
 

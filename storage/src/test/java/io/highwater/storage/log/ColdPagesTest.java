@@ -60,6 +60,7 @@ class ColdPagesTest {
     @ParameterizedTest
     @EnumSource
     @Tag("long")
+    @Tag("portable")
     void noPageFaultWaitsForTheDisk(Work work) throws IOException {
         costOf(work, directory.resolve("first")); // the JVM's own files may be cold too
 

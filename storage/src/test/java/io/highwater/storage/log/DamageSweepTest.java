@@ -67,6 +67,7 @@ class DamageSweepTest {
     }
 
     @ParameterizedTest(name = "{0}, compacted: {1}, clean: {2}")
+    @Tag("portable")
     @MethodSource("sweeps")
     void noGoodBatchIsLostOrSkipped(String kind, boolean compacted, boolean clean, Faults source) throws IOException {
         sweep(kind, compacted, clean, source, true);

@@ -96,6 +96,7 @@ class DerivedTransactionsTest {
     @ParameterizedTest(name = "before step {0}")
     @ValueSource(ints = {2, 3, 5})
     @Tag("long")
+    @Tag("portable")
     void aRepairGoesOnAfterACrash(int step) throws IOException {
         for (int offset = 0; offset < LAST_BASE; offset++) {
             try (TransactionalLog log = damaged(History.KILLED_WITHOUT_SNAPSHOTS, offset)) {

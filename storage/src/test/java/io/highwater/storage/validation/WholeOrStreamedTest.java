@@ -71,6 +71,7 @@ class WholeOrStreamedTest extends ValidatorFixture {
     @ParameterizedTest
     @MethodSource(FRAMINGS)
     @Tag("long")
+    @Tag("portable")
     void everyTruncationAndFlippedBitHasTheSameResult(Framing framing) throws Exception {
         // Each exception records its stack, and JUnit's is so deep that this would take most of the time.
         FutureTask<Void> sweep = new FutureTask<>(() -> {

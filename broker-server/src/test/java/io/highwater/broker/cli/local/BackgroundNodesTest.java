@@ -52,6 +52,7 @@ class BackgroundNodesTest {
     @ParameterizedTest
     @MethodSource("systems")
     @Tag("long")
+    @Tag("portable")
     void aStopIsCleanAndAKillIsNot(NodeProcesses system) throws Exception {
         start(system).stop(1);
         assertThat(cleanStops()).isEqualTo(1);

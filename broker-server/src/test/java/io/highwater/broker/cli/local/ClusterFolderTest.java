@@ -62,6 +62,7 @@ class ClusterFolderTest {
 
     @Test
     @Tag("long")
+    @Tag("portable")
     void usersOfASecureClusterHaveACertificateOfItsAuthority() throws Exception {
         ClusterFolder folder = ClusterFolder.create(directory.resolve("a b\\c"), 1, 9092, "secure=yes");
 

@@ -41,6 +41,7 @@ class PartFinderTest {
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
     @Tag("long")
+    @Tag("portable")
     void anyTextThatThePageShowsFindsEachSpellingOfItsJson(long seed) throws IOException {
         Random random = new Random(seed);
         List<String> tokens = new ArrayList<>();

@@ -55,6 +55,7 @@ class SearchStepTest {
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
     @Tag("long")
+    @Tag("portable")
     void everyMatchIsFoundOnceAndInOrder(long seed) {
         Random random = new Random(seed);
         List<List<Long>> matches = Stream.generate(() -> fill(leaders.addPartition(), random))

@@ -184,6 +184,7 @@ class SecuredPeerTest {
 
     @Test
     @Tag("long")
+    @Tag("portable")
     void itLogsInAndAgainBeforeTheSessionEnds() throws Exception {
         SaslExchange[] login = new SaslExchange[1];
         BrokerConfig settings = config("SASL_PLAINTEXT", plain("secret", "connections.max.reauth.ms", "1500"));

@@ -40,6 +40,7 @@ class BalancerSimulationTest {
 
     /** The balancer dies, the controller refuses, brokers restart. None of that changes what the best plan is. */
     @Test
+    @Tag("portable")
     void eachClusterEndsAsEvenAsItCanBeAndCopiesWhatWasPlanned() {
         seeds().forEach(seed -> naming(seed, () -> compareWithTheBest(seed)));
 
@@ -48,6 +49,7 @@ class BalancerSimulationTest {
 
     /** Beside those faults: disks are tight, brokers are cordoned or die, topics go, others reassign, and requests come and go. */
     @Test
+    @Tag("portable")
     void noRuleIsBrokenWhileTheGoalChanges() {
         seeds().forEach(seed -> naming(seed, () -> {
             Random random = new Random(seed);
@@ -143,6 +145,7 @@ class BalancerSimulationTest {
 
     /** The logs are too small for the automatic mode to add copies that only even out bytes. */
     @Test
+    @Tag("portable")
     void aPlanHasTheFewestCopiesUnlessBytesNeedMore() {
         seeds().forEach(seed -> naming(seed, () -> {
             ModelCluster cluster = randomCluster(new Random(seed));

@@ -131,6 +131,7 @@ class EvenBytesTest {
     /** Retention deletes a part of each log at its own time, so sizes rise and fall by a fifth. */
     @Test
     @Tag("long")
+    @Tag("portable")
     void theAutomaticModeComesToRestWhileLogsGrowAndShrink() {
         sweep(each -> {
             ModelCluster cluster = each.cluster();
