@@ -224,7 +224,7 @@ record Evidence(
     }
 
     static long readableEnd(ReplicaState leader, long committed) {
-        return LeaderOffsets.of(leader).readableEnd(committed);
+        return PartitionBounds.of(leader).readableEnd(committed);
     }
 
     List<UnfinishedRecord> unfinished(String group) {

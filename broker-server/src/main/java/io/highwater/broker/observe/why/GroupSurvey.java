@@ -66,7 +66,7 @@ final class GroupSurvey {
      * @param evidence has the state of a leader only where a group may wait for a transaction
      * @param isComplete false if an answer is missing or was cut off
      */
-    record Result(Evidence evidence, Map<PartitionName, LeaderOffsets> offsets, boolean isComplete) {}
+    record Result(Evidence evidence, Map<PartitionName, PartitionBounds> offsets, boolean isComplete) {}
 
     GroupSurvey(
             int self,
@@ -103,8 +103,8 @@ final class GroupSurvey {
     private final class Check {
         private final ClusterImage image;
         private final Set<Integer> silent = new HashSet<>();
-        private final Map<Integer, Map<PartitionName, LeaderOffsets>> answers = new HashMap<>();
-        private final Map<PartitionName, LeaderOffsets> offsets = new HashMap<>();
+        private final Map<Integer, Map<PartitionName, PartitionBounds>> answers = new HashMap<>();
+        private final Map<PartitionName, PartitionBounds> offsets = new HashMap<>();
         private final List<CoordinatedTransaction> transactions = new ArrayList<>();
         private final Map<PartitionName, ReplicaState> states = new HashMap<>();
 
@@ -178,16 +178,16 @@ final class GroupSurvey {
                 if (stable == null) {
                     ofOldLeaders.add(name);
                 } else {
-                    onOffsets(broker, name, new LeaderOffsets(each.logStartOffset(), stable, each.highWatermark()));
+                    onOffsets(broker, name, new PartitionBounds(each.logStartOffset(), stable, each.highWatermark()));
                 }
             }
         }
 
         private void onOldLeader(PartitionName name, ReplicaState state) {
-            onOffsets(leaderOf(image, name), name, LeaderOffsets.of(state));
+            onOffsets(leaderOf(image, name), name, PartitionBounds.of(state));
         }
 
-        private void onOffsets(int broker, PartitionName name, LeaderOffsets found) {
+        private void onOffsets(int broker, PartitionName name, PartitionBounds found) {
             answers.computeIfAbsent(broker, id -> new HashMap<>()).put(name, found);
         }
 
@@ -196,7 +196,7 @@ final class GroupSurvey {
             Set<PartitionName> blocked = new TreeSet<>();
             for (GroupDetails group : own.groups()) {
                 Evidence.offsets(image, group).forEach((name, offset) -> {
-                    LeaderOffsets leader = offsets.get(name);
+                    PartitionBounds leader = offsets.get(name);
                     if (leader != null
                             && leader.lastStableOffset() < leader.highWatermark()
                             && Setbacks.standsAt(

@@ -17,7 +17,7 @@ import java.util.Map;
  * @param isCut whether a limit may be the reason for that
  */
 record LagTotals(Map<String, Long> byGroup, boolean isCut) {
-    static LagTotals of(Evidence evidence, Map<PartitionName, LeaderOffsets> offsets) {
+    static LagTotals of(Evidence evidence, Map<PartitionName, PartitionBounds> offsets) {
         Map<PartitionName, LogRange> ranges = new HashMap<>();
         offsets.forEach((name, leader) -> ranges.put(name, leader.range()));
         GroupFacts own = evidence.facts().get(evidence.nodes().self());

@@ -35,7 +35,7 @@ final class LeaderSchedule {
 
     private static final class Leader {
         Need need = Need.NOTHING;
-        Map<PartitionName, LeaderOffsets> offsets = Map.of();
+        Map<PartitionName, PartitionBounds> offsets = Map.of();
         boolean isIdle;
         long askedInCheck;
     }
@@ -80,12 +80,12 @@ final class LeaderSchedule {
      * @param answers of each broker that was due; a silent one has no offsets
      * @return the latest offsets of all leaders
      */
-    Map<PartitionName, LeaderOffsets> onAnswers(Map<Integer, Map<PartitionName, LeaderOffsets>> answers) {
+    Map<PartitionName, PartitionBounds> onAnswers(Map<Integer, Map<PartitionName, PartitionBounds>> answers) {
         boolean hasWoken = false;
-        Map<PartitionName, LeaderOffsets> all = new HashMap<>();
+        Map<PartitionName, PartitionBounds> all = new HashMap<>();
         for (Map.Entry<Integer, Leader> each : leaders.entrySet()) {
             Leader leader = each.getValue();
-            Map<PartitionName, LeaderOffsets> offsets = answers.get(each.getKey());
+            Map<PartitionName, PartitionBounds> offsets = answers.get(each.getKey());
             if (offsets != null) {
                 boolean isSame = offsets.equals(leader.offsets);
                 hasWoken |= leader.isIdle && !isSame;

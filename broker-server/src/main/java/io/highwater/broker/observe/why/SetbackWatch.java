@@ -79,7 +79,7 @@ public final class SetbackWatch {
         activeFirst.sort(Comparator.comparing(group -> group.details().group().members() <= 0));
         for (Coordinated group : activeFirst) {
             Evidence.offsets(evidence.image(), group.details()).forEach((name, offset) -> {
-                LeaderOffsets leader = result.offsets().get(name);
+                PartitionBounds leader = result.offsets().get(name);
                 if (leader != null && seen.size() < CoordinatedGroups.MOST_OFFSETS) {
                     seen.add(new CommitMarks.Seen(
                             group.id(), name, offset, leader.logStartOffset(), leader.readableEnd(offset)));

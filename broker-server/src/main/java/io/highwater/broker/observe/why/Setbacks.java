@@ -69,13 +69,13 @@ final class Setbacks {
     static List<Setback> of(Evidence evidence, GroupDetails details) {
         return of(evidence, details, name -> {
             ReplicaState leader = evidence.leaders().get(name);
-            return leader == null ? null : LeaderOffsets.of(leader);
+            return leader == null ? null : PartitionBounds.of(leader);
         });
     }
 
     /** For evidence that has the state of a leader only where a group {@link #standsAt} a transaction. */
     static List<Setback> of(
-            Evidence evidence, GroupDetails details, Function<PartitionName, @Nullable LeaderOffsets> offsets) {
+            Evidence evidence, GroupDetails details, Function<PartitionName, @Nullable PartitionBounds> offsets) {
         return new Setbacks(evidence, details).all(offsets);
     }
 
@@ -86,14 +86,14 @@ final class Setbacks {
                 && position >= firstOffset - CommitMarks.MARKERS;
     }
 
-    private List<Setback> all(Function<PartitionName, @Nullable LeaderOffsets> offsets) {
+    private List<Setback> all(Function<PartitionName, @Nullable PartitionBounds> offsets) {
         List<@Nullable Setback> found = new ArrayList<>();
         for (PartitionName name : partitions) {
             ReplicaState leader = evidence.leaders().get(name);
             if (leader != null) {
                 found.add(openTransaction(name, leader));
             }
-            LeaderOffsets known = offsets.apply(name);
+            PartitionBounds known = offsets.apply(name);
             if (known != null) {
                 found.add(deletedRecords(name, known));
             }
@@ -184,7 +184,7 @@ final class Setbacks {
                 hasWaited(record.ageMs(), fails ? ProgressFindings.STALLED_MS : ProgressFindings.RARE_COMMIT_MS));
     }
 
-    private @Nullable Setback deletedRecords(PartitionName name, LeaderOffsets leader) {
+    private @Nullable Setback deletedRecords(PartitionName name, PartitionBounds leader) {
         Long offset = committed.get(name);
         if (offset == null || offset >= leader.logStartOffset()) {
             return null;

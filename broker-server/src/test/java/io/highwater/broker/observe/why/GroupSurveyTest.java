@@ -44,11 +44,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 class GroupSurveyTest {
     private static final long NOW_MS = 1_000_000;
     private static final GroupMember MEMBER = new GroupMember("m", "client", "host");
-    private static final LeaderOffsets AT_REST = new LeaderOffsets(0, 10, 10);
+    private static final PartitionBounds AT_REST = new PartitionBounds(0, 10, 10);
 
     private final ImageBuilder image = new ImageBuilder();
     private final Map<Integer, Long> committed = new HashMap<>();
-    private final Map<Integer, LeaderOffsets> logs = new HashMap<>();
+    private final Map<Integer, PartitionBounds> logs = new HashMap<>();
     private final Map<Integer, MissedRead> missed = new HashMap<>();
     private final Map<Integer, OffsetAnswer> offsetAnswers = new HashMap<>();
     private final List<GroupEventReport> events = new ArrayList<>();
@@ -98,7 +98,7 @@ class GroupSurveyTest {
     void deletedRecordsOfAGroupWithoutMembersAreFoundWithinOneRoundOfTurns(int size, boolean isOld) {
         areOthersOld = isOld;
         settle(size);
-        logs.put(size - 1, new LeaderOffsets(8, 10, 10));
+        logs.put(size - 1, new PartitionBounds(8, 10, 10));
 
         IntStream.range(1, turns(size)).forEach(i -> check());
 
@@ -112,7 +112,7 @@ class GroupSurveyTest {
         settle(size);
         for (long end = 11; end < 16; end++) {
             long next = end;
-            logs.replaceAll((index, before) -> new LeaderOffsets(0, next, next));
+            logs.replaceAll((index, before) -> new PartitionBounds(0, next, next));
 
             long lag = lag(check());
 
@@ -128,7 +128,7 @@ class GroupSurveyTest {
         areOthersOld = isOld;
         settle(size);
         members = List.of(MEMBER);
-        logs.put(2, new LeaderOffsets(0, 6, 10));
+        logs.put(2, new PartitionBounds(0, 6, 10));
 
         assertThat(setbacks(check())).containsExactly("transaction \"pay\" held it back at offset 6 of orders-2");
         assertThat(requests).filteredOn(InspectionRequest::transactions).hasSize(1);
@@ -139,7 +139,7 @@ class GroupSurveyTest {
     void aTransactionThatNoGroupHasReachedCostsNoRequest() {
         members = List.of(MEMBER);
         settle(10);
-        logs.put(2, new LeaderOffsets(0, 9, 10));
+        logs.put(2, new PartitionBounds(0, 9, 10));
 
         check();
 
@@ -162,7 +162,7 @@ class GroupSurveyTest {
     void aLeaderIsAskedAtOnceAfterACommitWithoutMembers() {
         settle(100);
         committed.put(77, 12L);
-        logs.put(77, new LeaderOffsets(0, 15, 15));
+        logs.put(77, new PartitionBounds(0, 15, 15));
 
         assertThat(lag(check())).isEqualTo(4 * 99 + 3);
     }
@@ -314,7 +314,7 @@ class GroupSurveyTest {
                 null);
     }
 
-    private static Unread unread(InspectionRequest.Position at, LeaderOffsets log, boolean isOld) {
+    private static Unread unread(InspectionRequest.Position at, PartitionBounds log, boolean isOld) {
         return new Unread(
                 at.topic(),
                 at.partition(),
@@ -326,7 +326,7 @@ class GroupSurveyTest {
     }
 
     private ReplicaAnswer replica(int broker, PartitionName name) {
-        LeaderOffsets log = logs.get(name.partition());
+        PartitionBounds log = logs.get(name.partition());
         LeaderState.BlockingTransaction open = log.lastStableOffset() < log.highWatermark()
                 ? new LeaderState.BlockingTransaction(9, 0, log.lastStableOffset(), 0)
                 : null;

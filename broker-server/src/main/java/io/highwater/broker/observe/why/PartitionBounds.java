@@ -4,9 +4,9 @@ import io.highwater.broker.inspection.LogRange;
 import io.highwater.broker.inspection.ReplicaState;
 
 /** What the regular check of groups needs to know of a partition. */
-record LeaderOffsets(long logStartOffset, long lastStableOffset, long highWatermark) {
-    static LeaderOffsets of(ReplicaState leader) {
-        return new LeaderOffsets(leader.logStartOffset(), leader.lastStableOffset(), leader.highWatermark());
+record PartitionBounds(long logStartOffset, long lastStableOffset, long highWatermark) {
+    static PartitionBounds of(ReplicaState leader) {
+        return new PartitionBounds(leader.logStartOffset(), leader.lastStableOffset(), leader.highWatermark());
     }
 
     LogRange range() {
