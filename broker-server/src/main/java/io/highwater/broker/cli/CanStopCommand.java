@@ -5,7 +5,7 @@ import io.highwater.broker.cli.balance.BalanceSession;
 /** {@code highwater can-stop}. */
 final class CanStopCommand extends BalancerCommand {
     private final Option<Long> waitMs =
-            option("--wait SECONDS", "ask again for so long while the answer is no", Values::waitMs);
+            option("--wait SECONDS", "wait up to this long until the node can stop", Values::waitMs);
     private final Option<Boolean> json = flag("--json", "print the answer as JSON");
     private int node;
 

@@ -13,7 +13,7 @@ final class ClusterUpCommand extends ClusterStep {
     private final Option<String> set =
             option("--set NAME=VALUE", "for a new cluster: a setting of all nodes; can be repeated", Values::setting);
     private final Option<Boolean> secure =
-            flag("--secure", "for a new cluster: mutual TLS, so clients need a certificate, and rights");
+            flag("--secure", "for a new cluster: use mutual TLS and ACLs, so each client needs a certificate and permissions");
 
     ClusterUpCommand() {
         super("up", "[N]", "start N nodes (default 1) and wait until all are ready");

@@ -15,18 +15,18 @@ final class ConsumeCommand extends RecordsCommand {
     private final Option<Instant> from =
             option("--from TIME", "begin at this time, or at start or end", ConsumeCommand::timeOf);
     private final Option<String> offset = text(
-                    "--offset NUMBER", "begin at this offset, or with a minus so far before the end, in each partition")
+                    "--offset NUMBER", "begin at this offset in each partition; a negative number counts from the end")
             .alias("-o");
     private final Option<Integer> last = option(
             "--last NUMBER",
-            "begin so many records before the end",
+            "begin this many records before the end",
             text -> Values.number(
                     text, 0, MAX_LAST, "--offset -NUMBER goes further back; --last takes up to " + MAX_LAST));
     private final Option<Boolean> follow = flag("--follow", "wait for new records");
-    private final Option<Long> count = option("--count NUMBER", "stop after so many", text -> number("--count", text))
+    private final Option<Long> count = option("--count NUMBER", "stop after this many records", text -> number("--count", text))
             .alias("-c", "--max-messages");
     private final Option<String> group =
-            text("--group NAME", "continue or move this stopped group, and commit what is printed");
+            text("--group NAME", "commit the printed records for this group, which must have no members; by default, begin at its offsets");
 
     /** As in Kafka's tool, it leaves the offsets of a group alone, and so asks for the default. */
     private final Option<Boolean> fromBeginning = flag("--from-beginning", "");
@@ -36,7 +36,7 @@ final class ConsumeCommand extends RecordsCommand {
                 "consume",
                 "TOPIC",
                 "print the committed records of a topic, up to its present end",
-                "0 if it is done, 1 if not, 130 if a signal cuts it short");
+                "0 if it is done, 1 if not, 130 if a signal interrupts it");
         var unused = flag("-C", "").alias("-C", "-e", "-q", "-u", "--read-committed"); // what it does anyway
         pointer("use --count for the first records, or --last", "-n", "--num");
         pointer("use --group; it does not join the group, and --from or --offset resets its offsets", "-g", "-G");

@@ -30,8 +30,8 @@ final class DoctorCommand extends Command {
                 "WARN",
                 "doctor",
                 "",
-                "check that a stopped node would start, or that Highwater can take over a running Kafka cluster; of running Highwater nodes, list what is wrong now",
-                "0 if so, 1 if not");
+                "check that a stopped node would start, or that Highwater can take over a running Kafka cluster; for a running Highwater node, list its current problems",
+                "0 if the check passes, 1 if it fails");
     }
 
     @Override

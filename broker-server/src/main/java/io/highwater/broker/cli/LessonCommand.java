@@ -33,7 +33,7 @@ final class LessonCommand extends CommandGroup {
                         dir,
                         "expire",
                         "ID",
-                        "skip the time for which this follower may lag, so that it leaves the ISR"),
+                        "act as if replica.lag.time.max.ms had passed for this follower, so that it leaves the ISR"),
                 new Step(dir, "resume", "", "let all followers fetch freely again"),
                 new Step(dir, "stop", "ID", "end a broker cleanly, and wait until it has left the ISR"),
                 new Step(dir, "kill", "ID", "end a broker with SIGKILL, and wait until it has left the ISR"),

@@ -16,7 +16,7 @@ abstract class RecordsCommand extends Command {
     final Option<Boolean> keys = flag("--keys", "lines are key, tab and value");
     final Option<String> separator = option(
                     "--separator TEXT",
-                    "the same with this text for the tab",
+                    "like --keys, with this separator instead of the tab",
                     text -> exact(text).replace("\\t", "\t"))
             .alias("-K");
     final Option<Boolean> json = flag("--json", "lines are whole records, as the live view saves them");
@@ -26,7 +26,7 @@ abstract class RecordsCommand extends Command {
                     text -> Values.number(text, "--partition takes a number"))
             .alias("-p");
 
-    final Option<String> named = text("--topic NAME", "in place of the operand").alias("-t");
+    final Option<String> named = text("--topic NAME", "the topic, instead of the argument TOPIC").alias("-t");
 
     RecordsCommand(String name, String operandUsage, String summary, String exitCodes) {
         super(Jvm.CLIENT, "OFF", name, operandUsage, summary, exitCodes);

@@ -32,8 +32,8 @@ abstract class StoreCommand extends Command {
         restores = name.startsWith("restore");
         wait = option(
                 "--wait SECONDS",
-                "try again for so long while the store fails, or the cluster "
-                        + (restores ? "that gets --topics" : "is not ready") + "; by default "
+                "retry for up to this long if the store fails or "
+                        + (restores ? "the target cluster fails" : "the cluster is not ready") + "; by default "
                         + StoreRetries.DEFAULT_WAIT_SECONDS,
                 Values::waitMs);
         json = flag("--json", restores ? "print JSON, one object on each line" : "print the result as JSON");

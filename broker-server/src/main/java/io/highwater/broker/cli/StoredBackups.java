@@ -130,7 +130,7 @@ abstract class StoredBackups extends StoreCommand {
     static final class Expire extends StoredBackups {
         private final Option<Integer> keep = option(
                 "--keep COUNT",
-                "for expire: how many of a cluster's newest backups stay; any ID of it names the cluster",
+                "for expire: how many of the newest backups to keep, in the history that contains the backup ID",
                 text -> Values.number(text, 1, Integer.MAX_VALUE, "--keep takes a number from 1 on"));
         private final Option<Boolean> dryRun = flag("--dry-run", DRY_RUN);
 

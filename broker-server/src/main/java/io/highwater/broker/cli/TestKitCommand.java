@@ -28,9 +28,9 @@ final class TestKitCommand extends Command {
             "where the brokers and HTTP listen; by default " + DEFAULT_HOST + ". HTTP has no authentication");
     private final Option<String> basePort = text(
             "--base-port PORT",
-            "of broker 1, and the others have the next ones; by default " + DEFAULT_PORT + ", with 0 any free ones");
+            "the first of the brokers' consecutive ports; by default " + DEFAULT_PORT + ", and 0 chooses free ports");
     private final Option<String> httpPort =
-            text("--http-port PORT", "by default " + DEFAULT_HTTP_PORT + ", with 0 any free one");
+            text("--http-port PORT", "by default " + DEFAULT_HTTP_PORT + ", and 0 chooses a free port");
     private final Option<List<String>> advertise = option(
             "--advertise LIST",
             "the addresses that clients get: one host for all, or HOST:PORT of each broker, with commas",

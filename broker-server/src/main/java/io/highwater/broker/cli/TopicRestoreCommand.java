@@ -27,7 +27,7 @@ final class TopicRestoreCommand extends StoreCommand {
             TopicRestoreCommand::timeOf);
     private final Option<String> groups = text(
             "--groups LIST",
-            "in a running cluster: move these stopped groups to the records at which they were; with commas");
+            "in a running cluster: restore the offsets of these groups, which must have no members; separated by commas");
     private final Option<Boolean> skipCorrupt = flag("--skip-corrupt", RestoreCommand.SKIP_CORRUPT);
     private final Option<Boolean> dryRun = flag("--dry-run", RestoreCommand.DRY_RUN);
 

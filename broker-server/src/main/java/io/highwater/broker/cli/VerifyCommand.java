@@ -34,7 +34,7 @@ final class VerifyCommand extends Command {
                 "verify",
                 "[DIRECTORY]...",
                 "look for corruption in the log directories of a stopped node, Kafka's too, or compare running replicas",
-                "0 if all is whole, 1 for corruption or differences, 3 if something stays unchecked");
+                "0 if everything is intact, 1 for corruption or differences, 3 if something could not be checked");
     }
 
     @Override

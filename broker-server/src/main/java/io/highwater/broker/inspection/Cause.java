@@ -33,18 +33,18 @@ public enum Cause {
     CONNECTION_EVICTED(Section.CLIENTS, "A connection was closed to make room for another."),
     QUOTA_THROTTLED(Section.CLIENTS, "A client exceeds a quota."),
     ADDRESS_UNKNOWN(Section.CLIENTS, "An advertised address does not resolve where the command runs."),
-    ADDRESS_UNREACHABLE(Section.CLIENTS, "An advertised address cannot be used from there."),
+    ADDRESS_UNREACHABLE(Section.CLIENTS, "An advertised address does not work from the machine on which `why` runs."),
     ADDRESS_OF_OTHER_NODE(
             Section.CLIENTS, "An advertised address leads to a controller, another broker or another cluster."),
 
     RACK_FENCED(Section.NODES, "All brokers of a rack are fenced. Each also has a finding `BROKER_FENCED`."),
     RACK_SILENT(
             Section.NODES,
-            "Each broker of a rack is fenced or does not answer over HTTP, and not all are fenced. If nothing else shows that they are down, this does not count as trouble."),
+            "The brokers of a rack that are not fenced all fail to respond over HTTP. This counts as trouble only if there are other signs that they are down."),
     NO_ACTIVE_CONTROLLER(Section.NODES, "No active controller answers the node that was asked."),
     CONTROLLER_SILENT(Section.NODES, "There is an active controller, but another voter does not answer."),
     METADATA_BEHIND(
-            Section.NODES, "The node that was asked is only a controller, and has not caught up with a leader."),
+            Section.NODES, "The node that was asked is a dedicated controller, and has not caught up with the leader of the quorum."),
     CONTROLLERS_UNLISTED(
             Section.NODES,
             "The settings of a voter name no other controller, so it [could begin a second cluster](../operate/add-and-remove-nodes.md#add-or-remove-a-controller) on an empty disk. This does not count as trouble. Controllers of Kafka are not checked."),
@@ -53,11 +53,11 @@ public enum Cause {
     BROKER_CORDONED(
             Section.NODES,
             "All log directories of a broker are cordoned, so it gets no new replicas. This does not count as trouble."),
-    BROKER_FLAPS(Section.NODES, "A broker drops out again and again."),
-    BROKER_CUT_OFF(Section.NODES, "A broker has lost the controller and its followers, and refuses writes."),
+    BROKER_FLAPS(Section.NODES, "A broker fails and returns repeatedly, so it waits longer each time before it becomes a leader."),
+    BROKER_CUT_OFF(Section.NODES, "A broker has lost contact with both the controller and its followers, and refuses writes."),
     BROKER_HANDED_OVER(
             Section.NODES,
-            "A broker has given up some or all of its replicas, because of a disk or because its followers did not reach it."),
+            "A broker has taken some or all of its replicas out of service, because of a problem with a disk or because its followers could not reach it."),
     NODE_LOGIN_REFUSED(
             Section.NODES, "A node runs, but [refuses the login of another](../troubleshoot/refused-node.md)."),
     FAILOVER_SLOW(
@@ -94,7 +94,7 @@ public enum Cause {
     UNDER_REPLICATED(Section.PARTITIONS, "Replicas are out of sync."),
     REPLICA_BEHIND(
             Section.PARTITIONS,
-            "How far a broker's replicas outside the ISR are behind, whether they gain, and what limits them, such as a throttle. A fenced broker has no such finding."),
+            "Says how far a broker's out-of-sync replicas are behind, whether they are catching up, and what slows them down, such as a throttle. It is not reported for a fenced broker."),
     ELECTION_WAITS(Section.PARTITIONS, "What the election for a partition without a leader waits for."),
     REASSIGNMENT_WAITS(Section.PARTITIONS, "What a reassignment waits for."),
     PREFERRED_LEADER_WAITS(Section.PARTITIONS, "The preferred replica is in sync, but does not lead."),
@@ -106,20 +106,20 @@ public enum Cause {
 
     CONTENTS(
             Section.CONTENT,
-            "The topic's records and size, and the last write to its leaders' files. After a move of a replica, that can be the time of the copy."),
+            "The topic's number of records, its size, and when its leaders' files were last written. After a reassignment, that can be the time when the replica was copied."),
     NEVER_WRITTEN(Section.CONTENT, "The topic has never had a record."),
     LOG_START(Section.CONTENT, "How many records are gone, and when and why the last ones were deleted."),
     RETENTION_TIME(Section.CONTENT, "What `retention.ms` deletes, and when."),
     RETENTION_SIZE(Section.CONTENT, "What `retention.bytes` deletes, and when."),
     COMPACTION(Section.CONTENT, "Whether and when the topic is compacted."),
     LAG(Section.CONTENT, "The partitions in which a group lags."),
-    READING_BEGAN(Section.CONTENT, "Where the group began when it had no offset, or a deleted one."),
+    READING_BEGAN(Section.CONTENT, "The offset at which the group began, because it had no committed offset, or the records at that offset had been deleted."),
     RECORDS_SKIPPED(
-            Section.CONTENT, "The same, if the group has [skipped records](../troubleshoot/no-records.md) there."),
+            Section.CONTENT, "Reported instead of `READING_BEGAN` if the group has [skipped records](../troubleshoot/no-records.md) by beginning at that offset."),
     START_UNKNOWN(Section.CONTENT, "It is not known where the group began."),
     OFFSETS_SET(
             Section.CONTENT,
-            "A client that was no member, such as `kafka-consumer-groups.sh`, has moved a group that has had members."),
+            "A client outside the group, such as `kafka-consumer-groups.sh`, has changed the offsets of a group that once had members."),
     OFFSETS_EXPIRED(Section.CONTENT, "The group's offsets have expired."),
 
     MEMBER(Section.ACTORS, Trait.RESTRICTED, "What a member subscribes to, and which partitions it has."),
@@ -129,7 +129,7 @@ public enum Cause {
     TOPIC_CREATED(
             Section.ACTORS,
             Trait.RESTRICTED,
-            "Who has created the topic, when, and whether by its first use. If no broker remembers that, the age of its logs."),
+            "Says who created the topic, when, and whether it was created automatically. If no broker remembers that, it gives the age of the topic's logs."),
     TOPIC_GROWN(Section.ACTORS, Trait.RESTRICTED, "Who has added partitions."),
     TOPIC_DELETED(Section.ACTORS, Trait.RESTRICTED, "Who has deleted the topic."),
     NOT_SHOWN(Section.ACTORS, "Stands for the facts that the user may not see."),
@@ -138,8 +138,8 @@ public enum Cause {
     COORDINATOR_MOVED(Section.PROGRESS, "Another broker has become the group's coordinator."),
     MEMBER_REPEATS(
             Section.PROGRESS,
-            "A commit does not move, and the partition's member fetches the same offset again and again."),
-    MEMBER_NOT_FETCHING(Section.PROGRESS, "A commit does not move, and no replica gets fetches of that member."),
+            "A committed offset does not advance, and the member that reads the partition fetches the same offset again and again."),
+    MEMBER_NOT_FETCHING(Section.PROGRESS, "A committed offset does not advance, and the member that should read the partition sends no fetch requests."),
     COMMIT_STALLED(Section.PROGRESS, "A commit does not move for another reason."),
     COMMIT_AHEAD(Section.PROGRESS, "A committed offset is beyond the end of the log."),
     FALLING_BEHIND(Section.PROGRESS, "The group commits more slowly than records are written."),
@@ -155,14 +155,14 @@ public enum Cause {
     OPEN_TRANSACTION(
             Section.PROGRESS,
             "An open transaction blocks the group's position, or holds its offset commit. A broker cannot tell whether the group uses `read_committed`."),
-    UNACKNOWLEDGED_RECORD(Section.PROGRESS, "The same record stays the oldest unfinished one of a share partition."),
+    UNACKNOWLEDGED_RECORD(Section.PROGRESS, "A share group's oldest unacknowledged record in a partition stays unacknowledged."),
     DEAD_LETTERS_LOST(
             Section.PROGRESS,
-            "A share group has archived records [without their dead letters](../operate/share-groups.md#lost-dead-letters). This is trouble for five minutes, and a fact for the rest of an hour."),
+            "A share group has archived records [without their dead letters](../operate/share-groups.md#lost-dead-letters). This counts as trouble for five minutes, and is reported for an hour."),
     RECORDS_DELETED(
             Section.PROGRESS,
             "Records were deleted before the group read them: its commit, or a fetch of a member, is before the start of the log."),
-    READER(Section.PROGRESS, "In the answer about a topic: a group without trouble."),
+    READER(Section.PROGRESS, "In the output of `why topic`, a group that reads the topic and has no problem."),
 
     MEMBER_JOINED(Section.REBALANCES, "A member has joined."),
     MEMBER_LEFT(Section.REBALANCES, "A member has left."),
