@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
 final class ClusterUpCommand extends ClusterStep {
     private final Option<String> set =
             option("--set NAME=VALUE", "for a new cluster: a setting of all nodes; can be repeated", Values::setting);
-    private final Option<Boolean> secure =
-            flag("--secure", "for a new cluster: use mutual TLS and ACLs, so each client needs a certificate and permissions");
+    private final Option<Boolean> secure = flag(
+            "--secure",
+            "for a new cluster: use mutual TLS and ACLs, so each client needs a certificate and permissions");
 
     ClusterUpCommand() {
         super("up", "[N]", "start N nodes (default 1) and wait until all are ready");

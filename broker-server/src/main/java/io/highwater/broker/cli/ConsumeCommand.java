@@ -23,10 +23,12 @@ final class ConsumeCommand extends RecordsCommand {
             text -> Values.number(
                     text, 0, MAX_LAST, "--offset -NUMBER goes further back; --last takes up to " + MAX_LAST));
     private final Option<Boolean> follow = flag("--follow", "wait for new records");
-    private final Option<Long> count = option("--count NUMBER", "stop after this many records", text -> number("--count", text))
+    private final Option<Long> count = option(
+                    "--count NUMBER", "stop after this many records", text -> number("--count", text))
             .alias("-c", "--max-messages");
-    private final Option<String> group =
-            text("--group NAME", "commit the printed records for this group, which must have no members; by default, begin at its offsets");
+    private final Option<String> group = text(
+            "--group NAME",
+            "commit the printed records for this group, which must have no members; by default, begin at its offsets");
 
     /** As in Kafka's tool, it leaves the offsets of a group alone, and so asks for the default. */
     private final Option<Boolean> fromBeginning = flag("--from-beginning", "");

@@ -26,7 +26,8 @@ abstract class RecordsCommand extends Command {
                     text -> Values.number(text, "--partition takes a number"))
             .alias("-p");
 
-    final Option<String> named = text("--topic NAME", "the topic, instead of the argument TOPIC").alias("-t");
+    final Option<String> named =
+            text("--topic NAME", "the topic, instead of the argument TOPIC").alias("-t");
 
     RecordsCommand(String name, String operandUsage, String summary, String exitCodes) {
         super(Jvm.CLIENT, "OFF", name, operandUsage, summary, exitCodes);

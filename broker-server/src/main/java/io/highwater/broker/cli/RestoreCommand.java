@@ -4,7 +4,8 @@ package io.highwater.broker.cli;
 final class RestoreCommand extends CommandGroup {
     static final String FILE = "the node's server.properties, with highwater.backup.store";
     static final String TOPICS = "only these topics, with commas; with --bootstrap-server, into that running cluster";
-    static final String SKIP_CORRUPT = "restore the intact records of a corrupt backup, and name the offsets that are lost";
+    static final String SKIP_CORRUPT =
+            "restore the intact records of a corrupt backup, and name the offsets that are lost";
     static final String DRY_RUN = "say what would be restored, and change nothing";
     static final String CLUSTER =
             "the running cluster, for --topics or --finish; for --finish, by default the local one";

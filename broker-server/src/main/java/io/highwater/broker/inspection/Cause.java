@@ -44,7 +44,8 @@ public enum Cause {
     NO_ACTIVE_CONTROLLER(Section.NODES, "No active controller answers the node that was asked."),
     CONTROLLER_SILENT(Section.NODES, "There is an active controller, but another voter does not answer."),
     METADATA_BEHIND(
-            Section.NODES, "The node that was asked is a dedicated controller, and has not caught up with the leader of the quorum."),
+            Section.NODES,
+            "The node that was asked is a dedicated controller, and has not caught up with the leader of the quorum."),
     CONTROLLERS_UNLISTED(
             Section.NODES,
             "The settings of a voter name no other controller, so it [could begin a second cluster](../operate/add-and-remove-nodes.md#add-or-remove-a-controller) on an empty disk. This does not count as trouble. Controllers of Kafka are not checked."),
@@ -53,8 +54,11 @@ public enum Cause {
     BROKER_CORDONED(
             Section.NODES,
             "All log directories of a broker are cordoned, so it gets no new replicas. This does not count as trouble."),
-    BROKER_FLAPS(Section.NODES, "A broker fails and returns repeatedly, so it waits longer each time before it becomes a leader."),
-    BROKER_CUT_OFF(Section.NODES, "A broker has lost contact with both the controller and its followers, and refuses writes."),
+    BROKER_FLAPS(
+            Section.NODES,
+            "A broker fails and returns repeatedly, so it waits longer each time before it becomes a leader."),
+    BROKER_CUT_OFF(
+            Section.NODES, "A broker has lost contact with both the controller and its followers, and refuses writes."),
     BROKER_HANDED_OVER(
             Section.NODES,
             "A broker has taken some or all of its replicas out of service, because of a problem with a disk or because its followers could not reach it."),
@@ -113,9 +117,12 @@ public enum Cause {
     RETENTION_SIZE(Section.CONTENT, "What `retention.bytes` deletes, and when."),
     COMPACTION(Section.CONTENT, "Whether and when the topic is compacted."),
     LAG(Section.CONTENT, "The partitions in which a group lags."),
-    READING_BEGAN(Section.CONTENT, "The offset at which the group began, because it had no committed offset, or the records at that offset had been deleted."),
+    READING_BEGAN(
+            Section.CONTENT,
+            "The offset at which the group began, because it had no committed offset, or the records at that offset had been deleted."),
     RECORDS_SKIPPED(
-            Section.CONTENT, "Reported instead of `READING_BEGAN` if the group has [skipped records](../troubleshoot/no-records.md) by beginning at that offset."),
+            Section.CONTENT,
+            "Reported instead of `READING_BEGAN` if the group has [skipped records](../troubleshoot/no-records.md) by beginning at that offset."),
     START_UNKNOWN(Section.CONTENT, "It is not known where the group began."),
     OFFSETS_SET(
             Section.CONTENT,
@@ -139,7 +146,9 @@ public enum Cause {
     MEMBER_REPEATS(
             Section.PROGRESS,
             "A committed offset does not advance, and the member that reads the partition fetches the same offset again and again."),
-    MEMBER_NOT_FETCHING(Section.PROGRESS, "A committed offset does not advance, and the member that should read the partition sends no fetch requests."),
+    MEMBER_NOT_FETCHING(
+            Section.PROGRESS,
+            "A committed offset does not advance, and the member that should read the partition sends no fetch requests."),
     COMMIT_STALLED(Section.PROGRESS, "A commit does not move for another reason."),
     COMMIT_AHEAD(Section.PROGRESS, "A committed offset is beyond the end of the log."),
     FALLING_BEHIND(Section.PROGRESS, "The group commits more slowly than records are written."),
@@ -155,7 +164,8 @@ public enum Cause {
     OPEN_TRANSACTION(
             Section.PROGRESS,
             "An open transaction blocks the group's position, or holds its offset commit. A broker cannot tell whether the group uses `read_committed`."),
-    UNACKNOWLEDGED_RECORD(Section.PROGRESS, "A share group's oldest unacknowledged record in a partition stays unacknowledged."),
+    UNACKNOWLEDGED_RECORD(
+            Section.PROGRESS, "A share group's oldest unacknowledged record in a partition stays unacknowledged."),
     DEAD_LETTERS_LOST(
             Section.PROGRESS,
             "A share group has archived records [without their dead letters](../operate/share-groups.md#lost-dead-letters). This counts as trouble for five minutes, and is reported for an hour."),
