@@ -12,12 +12,20 @@ import org.apache.kafka.common.record.internal.RecordBatch;
  * @param aborts whether it has the marker of an aborted transaction
  * @param nowMs wall clock
  */
-record PlannedWrite(long firstOffset, long lastOffset, int sizeBytes, long maxTimestampMs, boolean aborts, long nowMs) {
+record PlannedWrite(
+        long firstOffset,
+        long lastOffset,
+        int sizeBytes,
+        boolean isOneBatch,
+        long maxTimestampMs,
+        boolean aborts,
+        long nowMs) {
     static PlannedWrite of(PreparedBatch batch, long firstOffset, long nowMs) {
         return new PlannedWrite(
                 firstOffset,
                 firstOffset + batch.recordCount() - 1,
                 batch.sizeBytes(),
+                true,
                 batch.maxTimestamp(),
                 TransactionMarker.isAbort(batch.header()),
                 nowMs);
@@ -30,6 +38,7 @@ record PlannedWrite(long firstOffset, long lastOffset, int sizeBytes, long maxTi
                 isOld ? Math.max(0, fetched.lastOffset() - Integer.MAX_VALUE) : fetched.firstOffset(),
                 fetched.lastOffset(),
                 fetched.sizeBytes(),
+                fetched.sizeBytes() > 0 && BatchHeader.sizeInBytes(fetched.bytes(), 0) == fetched.sizeBytes(),
                 fetched.maxTimestampMs(),
                 fetched.aborts(),
                 nowMs);

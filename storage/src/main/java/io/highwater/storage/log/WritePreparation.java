@@ -135,7 +135,7 @@ public final class WritePreparation {
         Segment active = state.segments.active();
         try {
             return state.recentBatches.isPrepared()
-                    && active.isReadyFor(write.sizeBytes(), write.aborts())
+                    && active.isReadyFor(write.sizeBytes(), write.isOneBatch(), write.aborts())
                     && !RollPolicy.mustRoll(active, state, write);
         } catch (IOException e) {
             return false; // the preparation meets it again, and reports it

@@ -49,10 +49,10 @@ final class AppendSpace {
     }
 
     /** See {@link Segment#isReadyFor}; {@code end} is the size of the segment. */
-    boolean isReadyFor(int end, int sizeBytes, boolean aborts) {
+    boolean isReadyFor(int end, int sizeBytes, boolean usesIndexes, boolean aborts) {
         return !sealed
                 && logFile.isMapped(end + (long) sizeBytes)
-                && indexes.isReadyFor(maxIndexEntries(sizeBytes), aborts);
+                && indexes.isReadyFor(usesIndexes ? maxIndexEntries(sizeBytes) : 0, aborts);
     }
 
     /** See {@link Segment#prepareFor}. */

@@ -206,14 +206,14 @@ final class IndexFile {
         bytes(count - 1, count + 1);
     }
 
-    /** Whether {@link #reserve} has nothing to do. */
+    /** Whether the file is mapped, and so many entries can be added without {@link #reserve}. */
     boolean isReserved(int more) {
         MappedRegion current = region;
         if (current == null) {
             return false;
         }
         int needed = Math.min((entries + more) * entrySize, current.sizeBytes());
-        return needed <= reservedBytes && isEndInMemory(current, needed);
+        return more == 0 || (needed <= reservedBytes && isEndInMemory(current, needed));
     }
 
     /** Costs a system call for each new page, and after {@link #END_LOADED_NANOS}. Writer only. */

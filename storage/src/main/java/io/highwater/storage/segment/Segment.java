@@ -113,18 +113,23 @@ public final class Segment {
      *
      * @param aborts whether {@link #addAborted} follows
      */
-    public boolean isReadyFor(int sizeBytes, boolean aborts) {
+    public boolean isReadyFor(int sizeBytes, boolean isOneBatch, boolean aborts) {
         if (!handles.pinIfOpen()) {
             return false;
         }
         try {
             int end = sizeBytes();
-            return space.isReadyFor(end, sizeBytes, aborts)
+            return space.isReadyFor(end, sizeBytes, usesIndexes(isOneBatch), aborts)
                     && (end == 0 || firstTimestampMs != UNREAD)
                     && (hotTail.beforePosition(end) != null || logFile.isLastPageLoaded(end));
         } finally {
             handles.unpin();
         }
+    }
+
+    /** Whether the next append may write an index entry, or has to read the largest timestamp. */
+    private boolean usesIndexes(boolean isOneBatch) {
+        return indexer.mayAddEntry(isOneBatch) || positions.tail().maxTimestampMs() == SegmentTail.UNKNOWN;
     }
 
     /** Keeps the files open until the result is run. */
@@ -173,7 +178,11 @@ public final class Segment {
         SegmentTail before = timestamps.withLargest();
         int start = batches.position();
         long firstOffset = BatchHeader.baseOffset(batches, start);
-        space.reserve(batches.remaining());
+        if (usesIndexes(BatchHeader.sizeInBytes(batches, start) == batches.remaining())) {
+            space.reserve(batches.remaining());
+        } else {
+            space.unseal();
+        }
         int slot = indexes.offsets().entries();
         logFile.append(batches);
         batches.position(start);

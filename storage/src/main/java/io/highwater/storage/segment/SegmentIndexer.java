@@ -38,6 +38,11 @@ final class SegmentIndexer {
         }
     }
 
+    /** Most appends of one small batch add no entry, and so need no page of an index. */
+    boolean mayAddEntry(boolean isOneBatch) {
+        return !isOneBatch || bytesSinceEntry > intervalBytes;
+    }
+
     /**
      * Adds batches that follow {@code before}; there must be space for their entries.
      *
