@@ -73,6 +73,12 @@ final class AppendSpace {
         indexes.reserve(maxIndexEntries(sizeBytes));
     }
 
+    /** For an append without index entries. A seal adds one, and must succeed on a full disk. */
+    void reserveForSeal() throws IOException {
+        unseal();
+        indexes.allocateFor(1);
+    }
+
     /** Begins with empty indexes. */
     void createIndexes() throws IOException {
         indexes.create(shape.indexBytes());

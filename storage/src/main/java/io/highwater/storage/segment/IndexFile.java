@@ -206,14 +206,14 @@ final class IndexFile {
         bytes(count - 1, count + 1);
     }
 
-    /** Whether the file is mapped, and so many entries can be added without {@link #reserve}. */
+    /** Whether {@link #reserve} has nothing to do. For 0, whether one entry has its disk space. */
     boolean isReserved(int more) {
         MappedRegion current = region;
         if (current == null) {
             return false;
         }
-        int needed = Math.min((entries + more) * entrySize, current.sizeBytes());
-        return more == 0 || (needed <= reservedBytes && isEndInMemory(current, needed));
+        int needed = Math.min((entries + Math.max(1, more)) * entrySize, current.sizeBytes());
+        return needed <= reservedBytes && (more == 0 || isEndInMemory(current, needed));
     }
 
     /** Costs a system call for each new page, and after {@link #END_LOADED_NANOS}. Writer only. */

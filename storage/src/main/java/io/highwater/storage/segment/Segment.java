@@ -181,7 +181,7 @@ public final class Segment {
         if (usesIndexes(BatchHeader.sizeInBytes(batches, start) == batches.remaining())) {
             space.reserve(batches.remaining());
         } else {
-            space.unseal();
+            space.reserveForSeal();
         }
         int slot = indexes.offsets().entries();
         logFile.append(batches);
