@@ -47,7 +47,8 @@ record LibrdkafkaSection(double length, double size) {
         return new Scenario(
                 "highest-" + partitions,
                 title(partitions) + ", highest rate",
-                new Alternation(0, 0, (int) Math.ceil(length), 0),
+                // An odd number of turns, so that their median is a confirmed rate.
+                new Alternation(0, 0, (int) Math.ceil(length) | 1, 0),
                 cluster -> new HighestRateLoad(cluster, partitions, length));
     }
 

@@ -29,7 +29,7 @@ public record FigureRow(String scenario, String figure, String baseline, String 
             String ratio = "";
             if (estimate.baseline() != 0) {
                 ratio = rounds.baseline().get(0).isCoarse(figure)
-                        ? "about " + rounded(estimate.ratio(), estimate.ratio() < 2 ? 2 : 1)
+                        ? "about " + twoDigits(estimate.ratio())
                         : factor(estimate.ratio()) + spread;
             }
             rows.add(new FigureRow(
@@ -65,11 +65,11 @@ public record FigureRow(String scenario, String figure, String baseline, String 
 
     /** The cell with two significant digits, and its mark. */
     static String rounded(String cell) {
-        return rounded(value(cell), 2) + (cell.endsWith(NOT_WARM) ? NOT_WARM : "");
+        return twoDigits(value(cell)) + (cell.endsWith(NOT_WARM) ? NOT_WARM : "");
     }
 
-    private static String rounded(double value, int digits) {
-        BigDecimal rounded = BigDecimal.valueOf(value).round(new MathContext(digits));
+    private static String twoDigits(double value) {
+        BigDecimal rounded = BigDecimal.valueOf(value).round(new MathContext(2));
         return String.format(Locale.ROOT, "%,." + Math.max(0, rounded.scale()) + "f", rounded);
     }
 

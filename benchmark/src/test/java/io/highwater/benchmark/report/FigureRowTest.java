@@ -19,7 +19,7 @@ class FigureRowTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1500, 100000, about 70", "500, 700, about 1.4", "700, 500, about 0.71", "300, 700, about 2"})
+    @CsvSource({"1500, 100000, about 67", "500, 700, about 1.4", "700, 500, about 0.71", "300, 700, about 2.3"})
     void aCoarseFigureHasARoughRatio(double baseline, double highwater, String ratio) {
         var rounds = new Alternation.Rounds(List.of(coarse(baseline)), List.of(coarse(highwater)));
 
