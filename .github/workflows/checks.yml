@@ -29,7 +29,7 @@ jobs:
           cache: maven
       - run: .ci/run verify
 
-  # The README's two commands on the systems of developers.
+  # A cluster, and the default and portable tests, on the systems of developers.
   desktop:
     runs-on: ${{ matrix.system }}
     timeout-minutes: 90

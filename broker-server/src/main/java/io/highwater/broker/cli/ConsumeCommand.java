@@ -28,7 +28,8 @@ final class ConsumeCommand extends RecordsCommand {
             .alias("-c", "--max-messages");
     private final Option<String> group = text(
             "--group NAME",
-            "commit the printed records for this group, which must have no members; by default, begin at its offsets");
+            "continue this group, which must have no members, and commit what is printed;"
+ + " --from, --offset or --last first resets its offsets");
 
     /** As in Kafka's tool, it leaves the offsets of a group alone, and so asks for the default. */
     private final Option<Boolean> fromBeginning = flag("--from-beginning", "");
