@@ -29,7 +29,7 @@ final class ConsumeCommand extends RecordsCommand {
     private final Option<String> group = text(
             "--group NAME",
             "continue this group, which must have no members, and commit what is printed;"
- + " --from, --offset or --last first resets its offsets");
+                    + " --from, --offset or --last first resets its offsets");
 
     /** As in Kafka's tool, it leaves the offsets of a group alone, and so asks for the default. */
     private final Option<Boolean> fromBeginning = flag("--from-beginning", "");
