@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.highwater.broker.cli.CommandRun;
 import io.highwater.itests.rig.Clients;
+import io.highwater.testkit.Fault;
 import io.highwater.testkit.HighwaterTestCluster;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -66,6 +67,17 @@ class CanStopIT {
                     recover(cluster);
                 }
             }
+        }
+    }
+
+    /** As a broker does that begins to turn clients away. The first request only chooses the broker. */
+    @Test
+    void theQuestionIsAskedAgainIfTheChosenBrokerClosesTheConnection() {
+        try (HighwaterTestCluster cluster = HighwaterTestCluster.builder().start()) {
+            Fault closed = cluster.requests("DESCRIBE_CONFIGS").nth(2).disconnect();
+
+            assertThat(canStop(cluster, 1)).as("the only controller can stop").isFalse();
+            assertThat(closed.hits()).isOne();
         }
     }
 

@@ -78,10 +78,17 @@ public final class BalanceClient implements AutoCloseable {
                 : new TreeMap<>(Map.of("clusterId", known.id(), "bootstrapServers", connection.servers()));
     }
 
-    /** The answer to a command that changes nothing. */
+    /** The answer to a command that changes nothing. If the chosen broker is lost, it chooses once more. */
     public <T> T ask(BalanceCommand command, Class<T> type) throws InterruptedException {
         try {
-            return MoveJson.read(Objects.requireNonNullElse(askOf(broker(), command), ""), type);
+            String answer;
+            try {
+                answer = askOf(broker(), command);
+            } catch (IOException e) {
+                close();
+                answer = askOf(broker(), command);
+            }
+            return MoveJson.read(Objects.requireNonNullElse(answer, ""), type);
         } catch (IOException | IllegalArgumentException e) {
             throw lost(e);
         }
