@@ -21,7 +21,9 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -92,11 +94,14 @@ class DedicatedControllerTest {
     @Tag("long")
     void theLogAndDoctorNameABrokerWhoseInterBrokerListenerItCannotReach() throws Exception {
         int quorumPort = freePort();
-        int closedPort = freePort();
         BrokerConfig config = config(1, quorumPort, "controller", "CONTROLLER://127.0.0.1:" + quorumPort, Map.of());
         Broker.format(config);
         Broker controller = Broker.start(config, "a test", new StopRequest());
-        try (LogLines log = new LogLines(ConditionLog.class.getName())) {
+        try (LogLines log = new LogLines(ConditionLog.class.getName());
+                Socket refusing = new Socket()) {
+            // While it is bound, no listener can take its port.
+            refusing.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+            int closedPort = refusing.getLocalPort();
             String out = "PLAINTEXT://127.0.0.1:" + freePort();
             Map<String, String> more = Map.of(
                     "advertised.listeners",
@@ -110,6 +115,7 @@ class DedicatedControllerTest {
 
                 await().atMost(Duration.ofMinutes(1))
                         .untilAsserted(() -> assertThat(log.lines())
+                                .as("of the lines %s", log.lines())
                                 .filteredOn(line -> line.contains(clause))
                                 .hasSize(1));
                 assertThat(RunningNode.report(config)).anyMatch(line -> line.contains(clause));
