@@ -9,7 +9,7 @@ repositories {
 
 dependencies {
     implementation("org.apache.kafka:kafka-clients:4.3.0")
-    testImplementation("io.highwater:highwater-testkit:0.9.0")
+    testImplementation("io.highwater:highwater-testkit:0.10.0")
     testImplementation("org.junit.jupiter:junit-jupiter:5.14.4")
     testRuntimeOnly("org.junit.platform:junit-platform-launcher")
 }

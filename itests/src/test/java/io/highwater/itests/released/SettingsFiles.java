@@ -24,7 +24,7 @@ final class SettingsFiles {
 
     private static final String OF_FEATURES =
             "(?!highwater\\.).*(share\\.|streams\\.|remote\\.|metric|telemetry|deadletter).*"
-                    + "|highwater\\.(balance|disk|group|http\\.records|produce)\\..*|leader\\.imbalance\\..*"
+                    + "|highwater\\.(balance|disk|group|http\\.(login|records)|produce)\\..*|leader\\.imbalance\\..*"
                     + "|highwater\\.backup\\.(keep|bytes.*)";
 
     private static final Map<String, Function<Setting, @Nullable String>> VALUES = Map.of(
