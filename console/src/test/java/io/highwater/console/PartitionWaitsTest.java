@@ -38,6 +38,36 @@ class PartitionWaitsTest {
                 .endsWith("--election-type unclean --topic orders --partition 0");
     }
 
+    @Test
+    void anElectionDoesNotWaitForARemovedReplica() {
+        assertThat(waits(0).election(List.of(shrunkTo(2))).orElseThrow().text())
+                .contains("in sync, on broker 2.")
+                .doesNotContain("unclean");
+        assertThat(waits(0).election(List.of(shrunkTo(3))).orElseThrow().text())
+                .contains("still lists broker 1 as eligible", "broker 3, the last leader")
+                .doesNotContain("LOSE");
+    }
+
+    /** The only replica has crashed, and the removed one on broker 1 is eligible. */
+    private static PartitionView shrunkTo(int id) {
+        List<Integer> none = List.of();
+        return new PartitionView(
+                "orders",
+                Uuid.ONE_UUID,
+                0,
+                -1,
+                0,
+                0,
+                List.of(id),
+                none,
+                List.of(1),
+                List.of(id),
+                none,
+                none,
+                List.of(Uuid.ZERO_UUID),
+                false);
+    }
+
     @ParameterizedTest
     @CsvSource({
         "-1, broker 3 has not been seen to fetch",

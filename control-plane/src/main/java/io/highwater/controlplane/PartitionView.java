@@ -74,6 +74,13 @@ public record PartitionView(
         return replicas.contains(brokerId);
     }
 
+    /** Without those that a reassignment has removed, which Kafka's controller goes on listing. They have no log. */
+    public List<Integer> assignedEligibleReplicas() {
+        return eligibleLeaderReplicas.isEmpty()
+                ? eligibleLeaderReplicas
+                : eligibleLeaderReplicas.stream().filter(this::assignedTo).toList();
+    }
+
     /** The directory in which {@code brokerId} should hold its replica; the unassigned id if it holds none. */
     public Uuid directoryOf(int brokerId) {
         int at = replicas.indexOf(brokerId);

@@ -1,6 +1,7 @@
 package io.highwater.replication;
 
 import io.highwater.replication.InSyncReplicasProposal.Cause;
+import io.highwater.replication.InSyncReplicasProposal.Member;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -309,8 +310,8 @@ public final class LeaderReplica {
 
     /**
      * Checks whether a follower may fetch; null if it may. An empty log must begin at this log's start offset:
-     * otherwise it would count as a log with all records below {@code fetchOffset}. An in-sync replica had them, and
-     * has deleted them earlier than this one; it must not go back while it can be elected.
+     * otherwise it would count as a log with all records below {@code fetchOffset}. A replica that can be elected had
+     * them, and has deleted them earlier than this one; if it went back, it could use their offsets again as leader.
      *
      * <p>A fetch with an old broker epoch was sent before a restart, and may report records that the follower has lost
      * since (KIP-903). Kafka: {@code Partition.followerReplicaOrThrow} and {@code Replica.updateFetchStateOrThrow}.
@@ -329,12 +330,17 @@ public final class LeaderReplica {
         if (brokerEpoch != FollowerProgress.UNKNOWN && brokerEpoch < membership.brokerEpoch(replicaId)) {
             return Refusal.STALE_BROKER_EPOCH;
         }
-        boolean hadRecords = inSyncReplicas.contains(replicaId)
+        boolean isAhead = asked.isOfEmptyLog() && asked.fetchOffset() > logStartOffset;
+        if (!isAhead) {
+            return null;
+        }
+        if (brokerEpoch > membership.brokerEpoch(replicaId)) {
+            return Refusal.UNKNOWN_EPOCH; // it has restarted, and new metadata will tell whether it is still eligible
+        }
+        boolean hadRecords = latest.mayElect(new Member(replicaId, brokerEpoch), inSyncReplicas, pending)
                 && brokerEpoch == membership.brokerEpoch(replicaId) // else it may have restarted with an empty disk
                 && asked.fetchOffset() >= highWatermark;
-        return asked.isOfEmptyLog() && asked.fetchOffset() > logStartOffset && !hadRecords
-                ? Refusal.OFFSET_OUT_OF_RANGE
-                : null;
+        return !hadRecords ? Refusal.OFFSET_OUT_OF_RANGE : null;
     }
 
     /** The high watermark: all below it is committed (exclusive). */

@@ -1,8 +1,10 @@
 package io.highwater.replication;
 
+import io.highwater.replication.InSyncReplicasProposal.Member;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A partition's metadata, for the replica that is its leader.
@@ -13,6 +15,7 @@ import java.util.Set;
  * @param inSyncReplicas the in-sync replicas, including this one
  * @param addingReplicas those of the assigned replicas that a reassignment adds
  * @param removingReplicas those of the assigned replicas that it removes at its end
+ * @param eligibleLeaderReplicas outside the ISR, but the controller may elect them
  */
 public record Leadership(
         int leaderEpoch,
@@ -20,13 +23,47 @@ public record Leadership(
         List<Integer> assignedReplicas,
         List<Integer> inSyncReplicas,
         List<Integer> addingReplicas,
-        List<Integer> removingReplicas) {
+        List<Integer> removingReplicas,
+        List<Integer> eligibleLeaderReplicas) {
     /** Copies the lists. */
     public Leadership {
         assignedReplicas = List.copyOf(assignedReplicas);
         inSyncReplicas = List.copyOf(inSyncReplicas);
         addingReplicas = List.copyOf(addingReplicas);
         removingReplicas = List.copyOf(removingReplicas);
+        eligibleLeaderReplicas = List.copyOf(eligibleLeaderReplicas);
+    }
+
+    /** Without eligible leader replicas. */
+    public Leadership(
+            int leaderEpoch,
+            int partitionEpoch,
+            List<Integer> assignedReplicas,
+            List<Integer> inSyncReplicas,
+            List<Integer> addingReplicas,
+            List<Integer> removingReplicas) {
+        this(
+                leaderEpoch,
+                partitionEpoch,
+                assignedReplicas,
+                inSyncReplicas,
+                addingReplicas,
+                removingReplicas,
+                List.of());
+    }
+
+    /**
+     * Whether the controller may elect a process of a replica cleanly. One that has left the ISR since these metadata
+     * may be eligible.
+     *
+     * @param agreed the ISR, which may be newer than these metadata
+     */
+    boolean mayElect(Member process, Set<Integer> agreed, @Nullable InSyncReplicasProposal pending) {
+        int replicaId = process.replicaId();
+        return agreed.contains(replicaId)
+                || (pending != null && pending.members().contains(process))
+                || inSyncReplicas.contains(replicaId)
+                || eligibleLeaderReplicas.contains(replicaId);
     }
 
     /**

@@ -167,11 +167,34 @@ class LeaderReplicaTest extends LeaderFixture {
         assertThat(leader.mayFetch(2, 22, new FetchPosition(1, 5, 10, -1, 10, 10)))
                 .isNull();
         assertThat(leader.mayFetch(2, 23, new FetchPosition(1, 5, 10, -1, 10, 10)))
-                .as("it has restarted")
-                .isEqualTo(Refusal.OFFSET_OUT_OF_RANGE);
+                .as("it has restarted, and may be eligible")
+                .isEqualTo(Refusal.UNKNOWN_EPOCH);
         fetch(leader, 2, 10);
         assertThat(leader.mayFetch(2, 22, new FetchPosition(1, 5, 9, -1, 9, 9)))
                 .as("it lacks a committed record")
+                .isEqualTo(Refusal.OFFSET_OUT_OF_RANGE);
+    }
+
+    @Test
+    void noReplicaThatMayBeElectedGoesBackToTheLeadersLogStart() {
+        FetchPosition emptied = new FetchPosition(1, 5, 10, -1, 10, 10);
+        LeaderReplica leader = leader(2, List.of(1, 2), List.of(1, 2));
+        leader.onAppended(10, nowMs);
+        fetch(leader, 2, 10);
+        leader.onAppended(11, nowMs);
+
+        ask(leader.onTick(nowMs += 2 * MAX_LAG_MS));
+        assertThat(leader.onAgreed(asked, 8, List.of(1), nowMs)).isTrue();
+        assertThat(leader.mayFetch(2, 22, emptied)).as("before the metadata").isNull();
+        leader.onLeadership(new Leadership(5, 8, List.of(1, 2), List.of(1), List.of(), List.of(), List.of(2)), nowMs);
+        assertThat(leader.mayFetch(2, 22, emptied)).as("eligible").isNull();
+        leader.onLeadership(new Leadership(5, 9, List.of(1, 2), List.of(1), List.of(), List.of()), nowMs);
+        assertThat(leader.mayFetch(2, 22, emptied)).as("after its crash").isEqualTo(Refusal.OFFSET_OUT_OF_RANGE);
+        assertThat(leader.onFollowerFetch(2, 11, 0, 22, nowMs)).hasSize(1);
+        assertThat(leader.mayFetch(2, 22, emptied)).as("proposed").isNull();
+        brokers.epochs.put(2, 23L);
+        assertThat(leader.mayFetch(2, 23, emptied))
+                .as("proposed before another crash")
                 .isEqualTo(Refusal.OFFSET_OUT_OF_RANGE);
     }
 

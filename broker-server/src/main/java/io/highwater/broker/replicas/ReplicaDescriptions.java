@@ -30,7 +30,7 @@ record ReplicaDescriptions(
                 view.partitionEpoch(),
                 view.replicas(),
                 view.inSyncReplicas(),
-                view.eligibleLeaderReplicas(),
+                view.assignedEligibleReplicas(),
                 view.lastKnownElr(),
                 view.replicas().stream().filter(view::isHandedOver).toList(),
                 view.replicas().stream()

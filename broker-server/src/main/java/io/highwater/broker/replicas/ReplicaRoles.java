@@ -47,7 +47,8 @@ final class ReplicaRoles {
                         view.replicas(),
                         view.inSyncReplicas(),
                         view.addingReplicas(),
-                        view.removingReplicas()))
+                        view.removingReplicas(),
+                        view.assignedEligibleReplicas()))
                 : partition.follow(leader, view.leaderEpoch(), view.partitionEpoch());
         if (!given) {
             partition.whenLogIsBack(() -> giveNewestLater(view.topicPartition()));

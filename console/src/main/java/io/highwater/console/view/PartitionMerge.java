@@ -160,9 +160,9 @@ final class PartitionMerge {
         int id = partition.leader();
         if (id == PartitionView.NO_LEADER) {
             return "there is no leader"
-                    + (partition.eligibleLeaderReplicas().isEmpty()
+                    + (partition.assignedEligibleReplicas().isEmpty()
                             ? ": none of the last in-sync replicas " + sorted(partition.inSyncReplicas()) + " is alive"
-                            : "; eligible are " + sorted(partition.eligibleLeaderReplicas()));
+                            : "; eligible are " + sorted(partition.assignedEligibleReplicas()));
         }
         if (asLeader != null) {
             return null;

@@ -118,6 +118,7 @@ public final class ControllerNode {
         new BrokerRequests(controller, this::endSession).addTo(requests);
         new SecurityRequests(controller, security.aclRequests(controller), security.metadata()).addTo(requests);
         new ClusterRequests(controller, identity, quorum, controllers, image).addTo(requests);
+        feed.install(new BlockedElections(settings.nodeId(), partitions -> elect(ElectionType.UNCLEAN, partitions)));
     }
 
     private static QuorumController build(
@@ -212,6 +213,10 @@ public final class ControllerNode {
 
     /** See {@link io.highwater.controlplane.ControlPlane#electPreferred}. */
     public CompletionStage<Void> electPreferred(List<TopicPartition> partitions) {
+        return elect(ElectionType.PREFERRED, partitions);
+    }
+
+    private CompletionStage<Void> elect(ElectionType type, List<TopicPartition> partitions) {
         var topics = new ElectLeadersRequestData.TopicPartitionsCollection();
         partitions.stream()
                 .collect(Collectors.groupingBy(
@@ -220,7 +225,7 @@ public final class ControllerNode {
                         .setTopic(topic)
                         .setPartitions(indexes)));
         return answerOwn(new ElectLeadersRequestData()
-                        .setElectionType(ElectionType.PREFERRED.value)
+                        .setElectionType(type.value)
                         .setTopicPartitions(topics))
                 .thenAccept(answer -> {
                     Errors refusal = Errors.forCode(((ElectLeadersResponseData) answer).errorCode());

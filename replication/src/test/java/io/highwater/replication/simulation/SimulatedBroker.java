@@ -231,7 +231,8 @@ final class SimulatedBroker extends SimulatedNode {
                 state.replicas(),
                 state.inSync(),
                 image().adding(),
-                image().removing());
+                image().removing(),
+                state.eligible());
         Leading leads = leading;
         if (leads != null) {
             leads.onLeadership(leadership);

@@ -62,13 +62,22 @@ public record PartitionWaits(ClusterImage image, Map<PartitionName, ReplicaState
 
     private String election(PartitionView partition) {
         List<Integer> complete = Stream.of(
-                        partition.inSyncReplicas(), partition.eligibleLeaderReplicas(), partition.lastKnownElr())
+                        partition.inSyncReplicas(), partition.assignedEligibleReplicas(), partition.lastKnownElr())
                 .flatMap(List::stream)
                 .distinct()
                 .toList();
         List<Integer> running = partition.replicas().stream()
                 .filter(id -> isRunning(id) && !partition.isHandedOver(id) && !lacksDirectory(id, partition))
                 .toList();
+        if (partition.assignedEligibleReplicas().isEmpty()
+                && !partition.eligibleLeaderReplicas().isEmpty()
+                && !complete.isEmpty()
+                && running.containsAll(complete)) {
+            return "The controller still lists " + brokers(partition.eligibleLeaderReplicas()) + " as eligible for "
+                    + partition.topicPartition() + ", although a reassignment has removed the replica there, and "
+                    + brokers(complete) + ", the last leader, is back. A controller of Highwater 0.10 or later elects"
+                    + " a leader by itself. With another controller: " + electionCommand("unclean", partition);
+        }
         List<Integer> withoutDisk =
                 complete.stream().filter(id -> lacksDirectory(id, partition)).toList();
         String waits = "The election for " + partition.topicPartition() + " waits for a replica that was in sync"
