@@ -38,7 +38,6 @@ commands = {
     "send": send,
     "offset": send_offset,
     "commit": lambda: producer.commit_transaction(seconds),
-    "abort": lambda: producer.abort_transaction(seconds),
 }
 for line in sys.stdin:
     name, *arguments = line.split()

@@ -183,7 +183,6 @@ class ProtocolExtensionsTest {
         "broker.cluster.balance.BalanceCommand, PREFIX, highwater.moves.command.",
         "controlplane.MoveSettings, STORED, highwater.moves.",
         "broker.backup.BackupStep, PREFIX, highwater.backup.step:",
-        "controlplane.PowerLossFeature, PREFIX, highwater.power.loss.",
         "broker.config.Listeners, HTTP, HIGHWATER_HTTP",
         "broker.api.RequestRouter, BROKER_CLIENT_IDS, broker-",
         "broker.api.records.DescribeLogDirsHandler, DISK_WATCH, disk-watch",

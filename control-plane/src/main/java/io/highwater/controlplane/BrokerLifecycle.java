@@ -43,11 +43,10 @@ public interface BrokerLifecycle {
      * are known.
      *
      * @param previousBrokerEpoch the epoch that the clean-shutdown marker holds, or -1
-     * @param powerLossMs when this broker last started after a power loss, or 0
      * @return the new broker epoch; fails with {@link ControlPlaneException} when the registration is refused for good
      *     or no controller answers within {@code initial.broker.registration.timeout.ms}
      */
-    CompletionStage<Long> register(long previousBrokerEpoch, long powerLossMs);
+    CompletionStage<Long> register(long previousBrokerEpoch);
 
     /** Completes when this node's metadata contain its own registration. Logs may be loaded from then on. */
     CompletionStage<Void> caughtUp();

@@ -41,11 +41,6 @@ public interface ClusterImage {
         return false;
     }
 
-    /** When brokers last started after a power loss, by their ids and their own clocks. Lacks those that never did. */
-    default Map<Integer, Long> powerLosses() {
-        return Map.of();
-    }
-
     /** Whether a controller has registered with {@link UnlistedControllers#MARK}. */
     default boolean namesNoOtherController(int controllerId) {
         return false;

@@ -61,7 +61,7 @@ class QuorumTest {
             nodes.add(node(i + 1, listeners.get(i)));
         }
         nodes.forEach(TestNode::start);
-        nodes.forEach(node -> node.controlPlane.lifecycle().register(-1, 0));
+        nodes.forEach(node -> node.controlPlane.lifecycle().register(-1));
         nodes.forEach(node -> TestNode.await(node.controlPlane.lifecycle().caughtUp()));
         nodes.forEach(node -> TestNode.await(node.controlPlane.lifecycle().readyToUnfence()));
     }

@@ -141,7 +141,7 @@ public final class TestNode implements AutoCloseable {
     }
 
     TestNode registered(long previousEpoch) {
-        await(controlPlane.lifecycle().register(previousEpoch, 0));
+        await(controlPlane.lifecycle().register(previousEpoch));
         await(controlPlane.lifecycle().caughtUp());
         return this;
     }

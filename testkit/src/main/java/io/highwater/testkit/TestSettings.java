@@ -52,6 +52,8 @@ final class TestSettings {
             }
         }
         settings.put("highwater.http.port", "-1");
+        // No test outlives a power loss.
+        settings.put("highwater.transaction.flush.enable", "false");
         // A leader stays where a test has seen it, and moves do not depend on how full the machine's disk is.
         settings.put("leader.imbalance.check.interval.seconds", "300");
         settings.put("highwater.balance.disk.max.percent", "100");

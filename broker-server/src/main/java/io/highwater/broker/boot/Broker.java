@@ -51,8 +51,6 @@ import io.highwater.controlplane.monitoring.TelemetryExporters;
 import io.highwater.storage.codec.Codecs;
 import io.highwater.storage.dir.DirectoryRefusedException;
 import io.highwater.storage.dir.LogDirectory;
-import io.highwater.storage.dir.PowerLossFile;
-import io.highwater.storage.system.PageCacheIdentity;
 import io.highwater.wire.api.ListenerRole;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.vertx.core.Future;
@@ -430,15 +428,10 @@ public final class Broker {
         if (config.advertisedBrokerListeners().size() > 1) {
             lifecycle.attach(InterBrokerListenerField.write(config.interBrokerListenerName()));
         }
-        long powerLossMs = PowerLossFile.NEVER;
-        for (Path path : directories.stream().map(LogDirectory::path).toList()) {
-            powerLossMs = Math.max(
-                    powerLossMs, PowerLossFile.onStart(path, PageCacheIdentity.of(path), Clock.SYSTEM.wallMs()));
-        }
         long previousEpoch = broker.follow(directories);
         steps.done("opening the logs", broker::cancelLoading);
         readiness.setNotReady("it is looking for its controller");
-        CompletionStage<Long> registered = lifecycle.register(previousEpoch, powerLossMs);
+        CompletionStage<Long> registered = lifecycle.register(previousEpoch);
         steps.done("the registration", () -> awaitEpoch(registered, previousEpoch), () -> {});
         waits.starting(
                 () -> "a controller to register this broker within initial.broker.registration.timeout.ms", registered);

@@ -118,12 +118,7 @@ final class BrokerAssembly {
         long previousEpoch = partitions.use(directories);
         limits.start(partitions.loaded());
         // A new replica is throttled from its first fetch, so the moves come before the partitions.
-        List.<ImageListener>of(
-                        replicas.moves(),
-                        operations.balancer(),
-                        coordination.powerLosses(),
-                        feed,
-                        change -> limits.lookSoon())
+        List.<ImageListener>of(replicas.moves(), operations.balancer(), feed, change -> limits.lookSoon())
                 .forEach(node.controlPlane()::listen);
         partitions.loaded().onSuccess(loaded -> operations.balancer().start());
         return previousEpoch;

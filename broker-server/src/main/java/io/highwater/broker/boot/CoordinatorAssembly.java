@@ -15,7 +15,6 @@ import io.highwater.broker.coordinator.txn.MarkerWriter;
 import io.highwater.broker.coordinator.txn.MeasuredVerifier;
 import io.highwater.broker.coordinator.txn.OrphanOutcomes;
 import io.highwater.broker.coordinator.txn.OrphanSweeper;
-import io.highwater.broker.coordinator.txn.ReportedPowerLosses;
 import io.highwater.broker.coordinator.txn.TransactionVerifier;
 import io.highwater.broker.inspection.journal.KnownCauses;
 import io.highwater.broker.metrics.GroupMetrics;
@@ -26,7 +25,6 @@ import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.ControlPlane;
 import io.highwater.controlplane.TopicView;
 import io.highwater.coordination.group.GroupCoordination;
-import io.highwater.coordination.runtime.CoordinatorTime;
 import io.highwater.coordination.txn.FencingListener;
 import io.highwater.coordination.txn.TransactionCoordination;
 import org.apache.kafka.common.TopicPartition;
@@ -42,7 +40,6 @@ final class CoordinatorAssembly {
     private final GroupCoordination groups;
     private final MarkerWriter markers;
     private final ProducerIds producerIds;
-    private final ReportedPowerLosses powerLosses;
     private final TransactionCoordination transactions;
 
     /** Adds each coordinator to {@code coordinators}. */
@@ -108,15 +105,12 @@ final class CoordinatorAssembly {
                 atStart.getInt("request.timeout.ms"));
         producerIds = new ProducerIds(
                 controlPlane::allocateProducerIds, node.testHooks().producerIdOffset());
-        powerLosses = new ReportedPowerLosses(
-                controlPlane::image, partitions::flushesEachWrite, CoordinatorTime.INSTANCE::milliseconds);
         transactions = new TransactionCoordination(
                 atStart.raw(),
                 new LocalStateTopic(partitions, Topic.TRANSACTION_STATE_TOPIC_NAME, verifier),
                 new MarkerRouter(atStart.nodeId(), controlPlane::image, markers, outcomes),
                 producerIds::nextNow,
-                () -> controlPlane.image().finalizedFeature("transaction.version"),
-                powerLosses);
+                () -> controlPlane.image().finalizedFeature("transaction.version"));
         KnownCauses causes = node.network().refusals().counts().causes();
         transactions.reportFencingTo(new FencingListener(causes::onTimedOut, causes::onReplaced));
         coordinators.add(transactions);
@@ -163,10 +157,6 @@ final class CoordinatorAssembly {
 
     ProducerIds producerIds() {
         return producerIds;
-    }
-
-    ReportedPowerLosses powerLosses() {
-        return powerLosses;
     }
 
     TransactionCoordination transactions() {

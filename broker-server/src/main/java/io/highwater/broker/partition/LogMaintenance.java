@@ -26,6 +26,9 @@ public final class LogMaintenance {
     /** Most logs never have one, and all are asked each second. It stays set: records may still await a flush. */
     private volatile boolean hadFlushLimit;
 
+    /** Whether a sync was ever asked for, as transactions do without a flush limit. */
+    private volatile boolean hadSync;
+
     LogMaintenance(SharedLog log, PartitionLock lock, PartitionServices services, DirectoryTasks tasks) {
         this.log = log;
         this.lock = lock;
@@ -127,7 +130,7 @@ public final class LogMaintenance {
 
     /** Flushes the log if {@code flush.ms} has passed, and asks again for a sync that has failed without harm. */
     public void flushIfDue() throws IOException {
-        if (!hadFlushLimit) {
+        if (!hadFlushLimit && !hadSync) {
             return;
         }
         if (log.isFlushDue(services.clock().wallMs())) {
@@ -153,12 +156,13 @@ public final class LogMaintenance {
 
     /** See {@link SharedLog#sync}. A failure has been reported to the log directory. Does not wait. Hot. */
     Future<Boolean> sync() {
+        hadSync = true;
         return syncs.request();
     }
 
     /** Does not wait. */
     void syncIfLeaderWaits() {
-        if (hadFlushLimit && lock.ask(role -> role.asLeader().awaitsFlush())) {
+        if (lock.ask(role -> role.asLeader().awaitsFlush())) {
             var unused = sync();
         }
     }

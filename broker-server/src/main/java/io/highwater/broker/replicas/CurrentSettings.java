@@ -84,7 +84,9 @@ final class CurrentSettings {
         BrokerConfig defaults = config.current();
         Parsed known = parsed.get(ofTopic);
         if (known == null || known.defaults != defaults) {
-            known = new Parsed(defaults, LogSettings.of(TopicDefinition.SETTINGS, defaults.topicConfig(ofTopic)));
+            LogSettings settings = LogSettings.of(TopicDefinition.SETTINGS, defaults.topicConfig(ofTopic));
+            boolean flushesTransactions = defaults.getBoolean("highwater.transaction.flush.enable");
+            known = new Parsed(defaults, flushesTransactions ? settings.flushingTransactions() : settings);
             if (parsed.size() >= MAX_PARSED) {
                 parsed.clear();
             }

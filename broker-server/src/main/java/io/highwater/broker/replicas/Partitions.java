@@ -17,7 +17,6 @@ import io.highwater.controlplane.ImageListener;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.storage.dir.CleanShutdown;
 import io.highwater.storage.dir.LogDirectory;
-import io.highwater.storage.log.LogSettings;
 import io.highwater.storage.segment.OpenSegments;
 import io.highwater.storage.segment.PageCacheClock;
 import io.vertx.core.Future;
@@ -302,12 +301,6 @@ public final class Partitions implements ImageListener, AutoCloseable {
     /** Whether that partition should be here, but its log could not be opened or its directory has failed. */
     public boolean hasFailed(Uuid topicId, int index) {
         return map.lookup(topicId, index).error() == Errors.KAFKA_STORAGE_ERROR;
-    }
-
-    /** Whether a topic has {@code flush.messages=1}, by its own settings or this broker's. */
-    public boolean flushesEachWrite(String topic) {
-        LogSettings settings = shared.settings().ifUsable(topic);
-        return settings != null && settings.flush().messages() == 1;
     }
 
     /** See {@link io.highwater.replication.Membership#isCutOff}. Hot. */

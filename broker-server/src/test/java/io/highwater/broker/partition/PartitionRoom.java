@@ -43,6 +43,15 @@ public final class PartitionRoom implements AutoCloseable, ControllerRequests, P
     /** For the partitions that are created next. */
     Membership membership = ALL_ACTIVE;
 
+    /** For the partitions that are created next. */
+    String topic = "orders";
+
+    /** For the partitions that are created next. */
+    boolean flushesTransactions;
+
+    /** Whether the logs that are opened next were closed cleanly. */
+    boolean wasClean = true;
+
     /** Of the first partition. */
     volatile long storedRecoveryPoint;
 
@@ -117,18 +126,19 @@ public final class PartitionRoom implements AutoCloseable, ControllerRequests, P
                 new Metrics(1, TestMetrics.USUAL),
                 RemoteLogs.NONE);
         DirectoryTasks tasks = new DirectoryTasks(disk, this);
+        LogSettings ofTopic = LogSettings.of(TopicDefinition.SETTINGS, settings);
         try {
             PartitionLog log = PartitionLog.open(
                     new LogOpenOptions(
-                            directory.resolve("orders-" + index),
-                            new TopicPartition("orders", index),
-                            LogSettings.of(TopicDefinition.SETTINGS, settings),
+                            directory.resolve(topic + "-" + index),
+                            new TopicPartition(topic, index),
+                            flushesTransactions ? ofTopic.flushingTransactions() : ofTopic,
                             0,
                             0,
                             0,
                             0,
                             Integer.MAX_VALUE,
-                            true,
+                            wasClean,
                             86_400_000,
                             new OpenSegments(8, new PageCacheClock(clock::nanos)),
                             LogOpenOptions.RecoveryProgress.NONE,

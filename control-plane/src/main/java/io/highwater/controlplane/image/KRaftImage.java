@@ -4,7 +4,6 @@ import io.highwater.controlplane.BrokerView;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.ImageRecords;
 import io.highwater.controlplane.PartitionView;
-import io.highwater.controlplane.PowerLossFeature;
 import io.highwater.controlplane.TopicView;
 import io.highwater.controlplane.UnlistedControllers;
 import io.highwater.controlplane.quota.ClientQuotas;
@@ -37,7 +36,6 @@ final class KRaftImage implements ClusterImage {
     private final MetadataImage image;
     private final TopicViews topicViews;
     private final Map<Integer, BrokerView> brokers;
-    private final Map<Integer, Long> powerLosses;
     private final ClientQuotas quotas;
 
     /** @param before the previous image; its brokers and quotas are used again if none of them has changed */
@@ -45,8 +43,6 @@ final class KRaftImage implements ClusterImage {
         this.image = image;
         this.topicViews = topicViews;
         this.brokers = before != null && sameBrokers(before.image, image) ? before.brokers : views(image);
-        this.powerLosses =
-                before != null && sameBrokers(before.image, image) ? before.powerLosses : powerLossesIn(image);
         this.quotas = before != null && sameQuotas(before.image, image)
                 ? before.quotas
                 : new ClientQuotas(image.clientQuotas());
@@ -67,14 +63,6 @@ final class KRaftImage implements ClusterImage {
         Map<Integer, BrokerView> views = new HashMap<>();
         image.cluster().brokers().forEach((id, registration) -> views.put(id, view(registration)));
         return Map.copyOf(views);
-    }
-
-    private static Map<Integer, Long> powerLossesIn(MetadataImage image) {
-        Map<Integer, Long> times = new HashMap<>();
-        for (BrokerRegistration broker : image.cluster().brokers().values()) {
-            PowerLossFeature.timeIn(broker.supportedFeatures().keySet()).ifPresent(ms -> times.put(broker.id(), ms));
-        }
-        return Map.copyOf(times);
     }
 
     private static BrokerView view(BrokerRegistration broker) {
@@ -108,11 +96,6 @@ final class KRaftImage implements ClusterImage {
     public boolean isCordoned(int brokerId) {
         BrokerRegistration broker = image.cluster().broker(brokerId);
         return broker != null && !broker.hasUncordonedDirs();
-    }
-
-    @Override
-    public Map<Integer, Long> powerLosses() {
-        return powerLosses;
     }
 
     @Override

@@ -7,7 +7,6 @@ import io.highwater.controlplane.ControlPlaneException.Reason;
 import io.highwater.controlplane.LogDirectoryIdentity;
 import io.highwater.controlplane.NodeIdentity;
 import io.highwater.controlplane.NodeSettings;
-import io.highwater.controlplane.PowerLossFeature;
 import io.highwater.controlplane.SupportedFeatures;
 import io.highwater.controlplane.access.ErrorAnswers;
 import io.highwater.controlplane.quorum.ControlExecutor;
@@ -53,7 +52,6 @@ public final class BrokerRegistration {
     private final CompletableFuture<Long> epoch = new CompletableFuture<>();
 
     private long previousBrokerEpoch = -1;
-    private long powerLossMs;
     private long startedAtNanos;
     private boolean askedToForget;
     private boolean warned;
@@ -84,8 +82,7 @@ public final class BrokerRegistration {
     }
 
     /** Starts. To be called once. The stage completes on the thread of {@link ControlExecutor}. */
-    CompletionStage<Long> begin(long epochBefore, long lastPowerLossMs) {
-        powerLossMs = lastPowerLossMs;
+    CompletionStage<Long> begin(long epochBefore) {
         previousBrokerEpoch = epochBefore;
         startedAtNanos = System.nanoTime();
         send();
@@ -144,10 +141,6 @@ public final class BrokerRegistration {
                         .setName(name)
                         .setMinSupportedVersion(range.min())
                         .setMaxSupportedVersion(range.max())));
-        if (powerLossMs > 0) {
-            request.features()
-                    .add(new BrokerRegistrationRequestData.Feature().setName(PowerLossFeature.name(powerLossMs)));
-        }
         return request;
     }
 

@@ -106,7 +106,7 @@ public final class BrokerSession implements BrokerLifecycle {
     }
 
     @Override
-    public CompletionStage<Long> register(long previousBrokerEpoch, long powerLossMs) {
+    public CompletionStage<Long> register(long previousBrokerEpoch) {
         executor.run(() -> {
             if (state == State.SHUTTING_DOWN) {
                 return; // closed at the same moment, so that the registration has failed
@@ -115,7 +115,7 @@ public final class BrokerSession implements BrokerLifecycle {
                 throw new IllegalStateException("register is called once; state is " + state);
             }
             state = State.STARTING;
-            registration.begin(previousBrokerEpoch, powerLossMs).whenComplete((epoch, refused) -> {
+            registration.begin(previousBrokerEpoch).whenComplete((epoch, refused) -> {
                 if (refused == null) {
                     registeredAs(epoch);
                 } else {

@@ -17,9 +17,8 @@ import org.apache.kafka.coordinator.transaction.generated.TransactionLogValue;
  * a time.
  *
  * <p>Tagged fields of an id's records keep the producer id that it had at the crash, and up to seven earlier ones, so
- * that their holders get PRODUCER_FENCED. With more, or after a power loss, every other producer id gets that answer.
- * At {@code transaction.version} 0 records have no such fields, so there only a recognized power loss gives a new
- * producer id.
+ * that their holders get PRODUCER_FENCED. With more, every other producer id gets that answer. At
+ * {@code transaction.version} 0 records have no such fields, so there the producer id stays.
  */
 final class DoubtedIds {
     /** An id that has had more producer ids than this takes every other one for a former one. */

@@ -8,6 +8,5 @@ import java.util.function.IntPredicate;
  *
  * @param partitions of the state topic, after any crash; a shard removes its own when it has stored its {@link DoubtedIds}
  * @param takesWrites whether a partition could store them now; after a power loss its followers come later
- * @param powerLosses of all topics
  */
-record DoubtedLogs(Set<Integer> partitions, IntPredicate takesWrites, PowerLosses powerLosses) {}
+record DoubtedLogs(Set<Integer> partitions, IntPredicate takesWrites) {}

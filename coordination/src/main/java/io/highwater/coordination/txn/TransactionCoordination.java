@@ -104,9 +104,8 @@ public final class TransactionCoordination extends ShardCoordinator<TransactionS
             StateTopic log,
             TransactionMarkers markers,
             LongSupplier producerIds,
-            Supplier<Short> transactionVersion,
-            PowerLosses powerLosses) {
-        this(TransactionSettings.of(settings), log, markers, producerIds, transactionVersion, powerLosses);
+            Supplier<Short> transactionVersion) {
+        this(TransactionSettings.of(settings), log, markers, producerIds, transactionVersion);
     }
 
     private TransactionCoordination(
@@ -114,8 +113,7 @@ public final class TransactionCoordination extends ShardCoordinator<TransactionS
             StateTopic log,
             TransactionMarkers markers,
             LongSupplier producerIds,
-            Supplier<Short> transactionVersion,
-            PowerLosses powerLosses) {
+            Supplier<Short> transactionVersion) {
         super(
                 "transaction-coordinator",
                 log,
@@ -124,7 +122,7 @@ public final class TransactionCoordination extends ShardCoordinator<TransactionS
         this.settings = settings;
         this.markers = markers;
         this.producerIds = producerIds;
-        this.inDoubt = new DoubtedLogs(ConcurrentHashMap.newKeySet(), log::takesWrites, powerLosses);
+        this.inDoubt = new DoubtedLogs(ConcurrentHashMap.newKeySet(), log::takesWrites);
         this.log = log;
         this.clusterVersion = () -> TransactionVersion.fromFeatureLevel(transactionVersion.get());
     }

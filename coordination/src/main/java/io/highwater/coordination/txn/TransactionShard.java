@@ -55,7 +55,6 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
     private final Renewals renewals;
     private final DoubtedIds doubted = new DoubtedIds();
     private final DoubtedLogs logsInDoubt;
-    private final PowerLossRules powerLoss;
     private final FencingListener fencing;
 
     /**
@@ -79,7 +78,6 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
         this.producerIds = producerIds;
         this.markers = markers;
         this.logsInDoubt = logsInDoubt;
-        this.powerLoss = new PowerLossRules(logsInDoubt.powerLosses(), context.partition());
         this.transactions = new TimelineHashMap<>(context.snapshots(), 0);
         this.renewals = new Renewals(context.snapshots());
     }
@@ -99,7 +97,6 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
     CoordinatorResult<ProducerAnswer, CoordinatorRecord> initProducer(
             String id, int timeoutMs, @Nullable Producer caller) {
         TransactionState state = transactions.get(id);
-        boolean mayBeOutdated = powerLoss.mayBeOutdated(state);
         if (state == null) {
             Producer first = new Producer(producerIds.getAsLong(), (short) 0);
             return append(id, TransactionState.created(first, timeoutMs, now()), ProducerAnswer.of(first));
@@ -124,10 +121,7 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
         if (!current && !again) {
             return answer(ProducerAnswer.of(Errors.PRODUCER_FENCED));
         }
-        if (mayBeOutdated) {
-            doubted.add(id, present.id());
-        }
-        Producer next = current || mayBeOutdated ? successor(id, present) : present;
+        Producer next = current ? successor(id, present) : present;
         TransactionLogValue initialized = state.initialized(next, timeoutMs, now());
         if (caller != null) {
             renewals.add(id, caller, initialized);
@@ -151,11 +145,9 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
                 : present.next();
     }
 
-    /** Whether this may be a producer id that the id had before a crash. A power loss can erase each record of one. */
+    /** Whether this may be a producer id that the id had before a crash. */
     private boolean isReplaced(String id, @Nullable TransactionState state, Producer producer) {
-        return state != null
-                && !hasHad(state, producer)
-                && (doubted.mayHaveHad(id, producer.id()) || powerLoss.hasHappened());
+        return state != null && !hasHad(state, producer) && doubted.mayHaveHad(id, producer.id());
     }
 
     // -- AddPartitionsToTxn, AddOffsetsToTxn
@@ -175,11 +167,6 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
         if (state == null || error != Errors.NONE) {
             return answer(error);
         }
-        if (powerLoss.mayBeOutdated(state)) {
-            LOG.info(
-                    "The producer of {} must abort once: a power loss may have taken the start of its transaction", id);
-            return answer(PowerLossRules.answerToAdd(partitions, clientVersion));
-        }
         // Each transaction of a new client has an epoch of its own. An old client may mean its next one, and ask a
         // broker that leads no more and does not know it: the log has to say whether this transaction is the present
         // one.
@@ -195,9 +182,6 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
     Map<TopicPartition, Errors> verify(String id, Producer producer, Collection<TopicPartition> partitions) {
         TransactionState state = transactions.get(id);
         Errors error = mayWrite(id, state, producer);
-        if (error == Errors.NONE && PowerLossRules.areOffsets(partitions) && powerLoss.mayBeOutdated(state)) {
-            error = PowerLossRules.OFFSETS_REFUSED;
-        }
         Map<TopicPartition, Errors> errors = new HashMap<>();
         for (TopicPartition partition : partitions) {
             boolean unknown =
@@ -234,13 +218,6 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
         if (isReplaced(id, state, producer)) {
             return answer(ProducerAnswer.of(Errors.PRODUCER_FENCED));
         }
-        if (result == TransactionResult.COMMIT && hasHad(state, producer) && powerLoss.refusesCommit(state, producer)) {
-            LOG.warn("Refusing the commit of {}: a power loss may have taken a part of its transaction", id);
-            ProducerAnswer fenced = ProducerAnswer.of(Errors.PRODUCER_FENCED); // as after a timeout
-            return state.status() == TransactionStatus.ONGOING
-                    ? decide(Map.of(id, aborted(state)), fenced)
-                    : answer(fenced);
-        }
         return clientVersion >= TransactionState.BUMPS_EPOCH
                 ? endAndBump(id, state, producer, result, clientVersion)
                 : endInEpoch(id, state, producer, result);
@@ -259,10 +236,6 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
             return decide(
                     Map.of(id, state.prepared(result, present, null, (short) 0, now())),
                     ProducerAnswer.of(Errors.NONE));
-        }
-        if (powerLoss.mayBeOutdated(state)) {
-            // An abort. librdkafka completes it with InitProducerId, and the leaders end what it has written.
-            return answer(ProducerAnswer.of(Errors.INVALID_PRODUCER_ID_MAPPING));
         }
         Errors error = state.status().answerTo(result);
         if (error != Errors.NONE) {
@@ -303,10 +276,6 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
             return answer(ProducerAnswer.of(mayBeLost ? Errors.PRODUCER_FENCED : Errors.INVALID_TXN_STATE));
         }
         TransactionLogValue prepared = state.prepared(result, present.next(), idAfter(present), clientVersion, now());
-        if (powerLoss.mayBeOutdated(state)) { // an abort, after which the producer begins afresh
-            doubted.add(id, present.id());
-            prepared.setNextProducerId(producerIds.getAsLong()).setTransactionStartTimestampMs(now());
-        }
         TransactionState decided = new TransactionState(prepared);
         ProducerAnswer answer = ProducerAnswer.of(decided.afterCompletion());
         if (open) {
@@ -445,7 +414,7 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
             String id = ids.getOrDefault(orphan.producerId(), "");
             TransactionState state = transactions.get(id);
             Producer producer = new Producer(orphan.producerId(), orphan.producerEpoch());
-            if (state != null && state.mayWrite(producer) == Errors.NONE && !powerLoss.mayBeOutdated(state)) {
+            if (state != null && state.mayWrite(producer) == Errors.NONE) {
                 aborts.put(id, aborted(state));
             }
         }

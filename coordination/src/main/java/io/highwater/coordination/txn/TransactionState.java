@@ -70,11 +70,6 @@ final class TransactionState {
         return value.transactionStartTimestampMs();
     }
 
-    /** When its producer began the last transaction, or else took the id. The coordinator's timers do not change it. */
-    long activeSinceMs() {
-        return startedAtMs() == NOT_STARTED ? updatedAtMs() : startedAtMs();
-    }
-
     long updatedAtMs() {
         return value.transactionLastUpdateTimestampMs();
     }

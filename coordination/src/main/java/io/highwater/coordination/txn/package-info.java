@@ -6,9 +6,8 @@
  * <p>Neighbours: {@code coordination.runtime}, on which it stands; the broker implements
  * {@link io.highwater.coordination.txn.TransactionMarkers} and gives producer ids.
  *
- * <p>{@code DoubtedIds} decides which transactional ids get a new producer id after a crash. {@code PowerLossRules}
- * decides which transactions a power loss may have cut. {@code OutcomeSearch} finds how a transaction without a marker
- * had ended.
+ * <p>{@code DoubtedIds} decides which transactional ids get a new producer id after a crash. {@code OutcomeSearch}
+ * finds how a transaction without a marker had ended.
  *
  * <p>A transaction is committed or aborted as a whole, consumers with {@code read_committed} get no aborted record, and
  * the last stable offset does not pass an open transaction. A client with no rival and no timeout never gets a fatal

@@ -40,7 +40,6 @@ final class Coordinating {
     TransactionVersion clusterVersion = TransactionVersion.TV_2;
     final Set<Integer> inDoubt = new HashSet<>();
     boolean takesWrites = true;
-    PowerLosses powerLosses = PowerLosses.NONE;
     private SimulatedRuntime runtime = elected();
 
     /** The broker leads from now on, with what the log says. */
@@ -67,7 +66,7 @@ final class Coordinating {
                         () -> clusterVersion,
                         this::newProducerId,
                         sender,
-                        new DoubtedLogs(inDoubt, partition -> takesWrites, partition -> powerLosses.lastMs(partition)),
+                        new DoubtedLogs(inDoubt, partition -> takesWrites),
                         FencingListener.NONE));
         self[0].start();
         return self[0];

@@ -66,25 +66,14 @@ class DoubtedIdsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "TV_0, 0, false",
-        "TV_1, 0, false",
-        "TV_2, 0, false",
-        "TV_2, 2, false",
-        "TV_0, 0, true",
-        "TV_1, 0, true",
-        "TV_2, 0, true",
-        "TV_2, 2, true"
-    })
-    void everyFormerHolderStaysFenced(TransactionVersion version, short client, boolean losesPower) {
+    @CsvSource({"TV_0, 0", "TV_1, 0", "TV_2, 0", "TV_2, 2"})
+    void everyFormerHolderStaysFenced(TransactionVersion version, short client) {
         coordinator.clusterVersion = version;
         List<Producer> holders = new ArrayList<>();
         Producer present = coordinator.init(null).producer();
         for (int crashes = 1; crashes <= 3 * DoubtedIds.MAX_REMEMBERED; crashes++) {
             holders.add(present);
             coordinator.time.advance(1);
-            long lossMs = losesPower ? coordinator.time.milliseconds() : 0;
-            coordinator.powerLosses = partition -> lossMs;
             coordinator.inDoubt.add(0);
             coordinator.failOver();
             present = coordinator.init(null).producer();
@@ -100,7 +89,7 @@ class DoubtedIdsTest {
                         .as("%s after %d crashes", former, crashes)
                         .containsOnly(Errors.PRODUCER_FENCED);
             }
-            if (crashes <= DoubtedIds.MAX_REMEMBERED && !losesPower) {
+            if (crashes <= DoubtedIds.MAX_REMEMBERED) {
                 assertThat(coordinator.add(new Producer(7, (short) 0), client, ORDERS))
                         .isEqualTo(Errors.INVALID_PRODUCER_ID_MAPPING);
             }

@@ -70,12 +70,6 @@ final class SimulatedLog {
         refusing = now;
     }
 
-    /** All replicas lose the records from that offset on. */
-    void losePower(int offset) {
-        committed = offset;
-        loseFrom(offset);
-    }
-
     /** A leader has died that had more than others: only what is committed is certain to remain. */
     void loseFrom(int offset) {
         entries.subList(Math.min(Math.max(offset, committed), end()), end()).clear();

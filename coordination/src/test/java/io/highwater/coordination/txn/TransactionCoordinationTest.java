@@ -262,8 +262,7 @@ class TransactionCoordinationTest {
                     return CompletableFuture.completedFuture(errors);
                 },
                 producerIds::getAndIncrement,
-                () -> transactionVersion,
-                PowerLosses.NONE);
+                () -> transactionVersion);
         brokers.add(broker);
         return broker;
     }

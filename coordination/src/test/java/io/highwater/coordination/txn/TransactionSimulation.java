@@ -200,7 +200,7 @@ final class TransactionSimulation {
                         () -> TransactionVersion.TV_2,
                         producerIds::getAndIncrement,
                         sender,
-                        new DoubtedLogs(inDoubt, partition -> true, PowerLosses.NONE),
+                        new DoubtedLogs(inDoubt, partition -> true),
                         FencingListener.NONE));
         coordinators.forEach(former -> time.after(random.nextInt(LATEST_MS), () -> {
             if (coordinators.remove(former)) {

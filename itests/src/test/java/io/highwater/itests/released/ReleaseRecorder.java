@@ -55,11 +55,10 @@ class ReleaseRecorder {
     }
 
     @Test
-    void recordPowerLossAndKitRoutes() throws Exception {
+    void recordKitRoutes() throws Exception {
         Build build = Build.at(home());
         Release release = new Release(home().getFileName().toString());
         Files.createDirectories(release.file(""));
-        PowerLoss.record(build, release, directory.resolve("power-loss"));
         Files.write(release.file(KitRoutes.FILE), KitRoutes.of(build, directory));
     }
 

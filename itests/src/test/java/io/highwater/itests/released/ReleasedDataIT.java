@@ -38,7 +38,6 @@ class ReleasedDataIT {
         try (BuildCluster cluster = new BuildCluster(Build.current(), scratch)) {
             Path directory = cluster.data(1);
             Archives.unpack(release.file(end + ".zip"), directory);
-            PowerLoss.reboot(directory); // so that the machine which has recorded it is no special case
             StoppedLogs.assertUndamaged(directory);
             List<String> expected = Files.readAllLines(release.file(end + ".txt"));
             boolean hasTier = Files.exists(release.file(end + "-store.zip"));

@@ -18,12 +18,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A power loss that a release has noted still counts. */
+/** A directory opens whole if a release has noted a power loss in it, and in its metadata. */
 @Tag("long")
 class ReleasedPowerLossIT {
     @ParameterizedTest
     @MethodSource("io.highwater.itests.released.Release#withPowerLoss")
-    void aProducerFromBeforeTheLossCannotCommitButANewOneCan(Release release, @TempDir Path directory)
+    void aNewProducerTakesTheIdAndFencesTheOneFromBeforeTheLoss(Release release, @TempDir Path directory)
             throws Exception {
         Holder former = PowerLoss.holder(release);
         try (BuildCluster cluster = new BuildCluster(Build.current(), directory)) {
@@ -33,9 +33,9 @@ class ReleasedPowerLossIT {
                     .alias("the coordinator has loaded the id")
                     .until(() -> !cluster.admin().listTransactions().all().get().isEmpty());
 
-            assertThat(commit(address, former)).isEqualTo(Errors.PRODUCER_FENCED);
-
             IdsInDoubt.commit(address, former.id());
+
+            assertThat(commit(address, former)).isEqualTo(Errors.PRODUCER_FENCED);
             assertThat(Clients.readCommittedValues(address, IdsInDoubt.TOPIC))
                     .isEqualTo(List.of(former.id(), former.id()));
         }

@@ -23,7 +23,7 @@ final class CutAudit {
     private final Admin admin;
     private final CutWorkload workload;
 
-    /** No cut so far was allowed to lose records. */
+    /** No cut so far was allowed to lose plain records. */
     private boolean isExact = true;
 
     private long lostRecords;
@@ -34,7 +34,7 @@ final class CutAudit {
         this.workload = workload;
     }
 
-    /** From now on, records and parts of transactions may be missing, and a stream thread may die. */
+    /** From now on, records and offsets may be missing if they are neither flushed nor of a transaction. */
     void allowLoss() {
         isExact = false;
     }
@@ -64,9 +64,11 @@ final class CutAudit {
         Map<String, PairWriter.Outcome> outcomes = Map.copyOf(workload.outcomes);
         PartitionEnds.awaitStable(admin);
 
-        List<String> lost = new ArrayList<>(lostEvents(events));
-        lost.addAll(lostKeys(keys));
-        lost.addAll(lostPairs(outcomes));
+        assertThat(lostEvents(events)).as("flushed records that are lost").isEmpty();
+        assertThat(lostPairs(outcomes))
+                .as("records of acknowledged commits that are lost")
+                .isEmpty();
+        List<String> lost = lostKeys(keys);
         lostRecords = lost.size();
         if (isExact) {
             assertThat(lost).as("acknowledged records that are lost").isEmpty();
@@ -77,9 +79,7 @@ final class CutAudit {
 
     private List<String> lostEvents(Set<Long> acknowledged) {
         List<Long> found = values(EventFeed.EVENTS).stream().map(Long::valueOf).toList();
-        if (isExact) {
-            assertThat(found).as("events").isSorted().doesNotHaveDuplicates();
-        }
+        assertThat(found).as("events").isSorted().doesNotHaveDuplicates();
         Set<Long> missing = new TreeSet<>(acknowledged);
         found.forEach(missing::remove);
         return missing.stream().map(number -> "event " + number).toList();
@@ -104,7 +104,7 @@ final class CutAudit {
             assertThat(records).as("records of %s", transaction).isLessThanOrEqualTo(2);
             if (outcome == PairWriter.Outcome.COMMITTED) {
                 IntStream.range(records, 2).forEach(missing -> lost.add(transaction));
-            } else if (outcome == PairWriter.Outcome.UNKNOWN && isExact) {
+            } else if (outcome == PairWriter.Outcome.UNKNOWN) {
                 assertThat(records).as("records of %s", transaction).isIn(0, 2);
             }
         });
@@ -139,9 +139,6 @@ final class CutAudit {
             output.addAll(values(CountingJob.OUTPUT));
             return output.stream().anyMatch(value -> CountingJob.eventOf(value) >= event);
         });
-        if (!isExact) {
-            return;
-        }
         assertThat(workload.job.deaths()).as("stream threads that have died").isEmpty();
         for (int number = 0; number < output.size(); number++) {
             assertThat(output.get(number)).as("output of the job").isEqualTo(CountingJob.exactValue(number));

@@ -1,6 +1,9 @@
 package io.highwater.itests.soak;
 
-/** Which nodes lose power, and whether the brokers flush each write. Those that may lose records come last. */
+/**
+ * Which nodes lose power, and whether the brokers flush each write or, by default, only transactions. Those that may lose
+ * plain records come last.
+ */
 enum CutShape {
     ONE_OF_THREE_FLUSHED(3, 1, true),
     ALL_THREE_FLUSHED(3, 3, true),

@@ -37,10 +37,12 @@ final class CutWorkload implements AutoCloseable {
         Map<String, String> transactions = new HashMap<>(QUICKLY_COMPACTED);
         transactions.put("internal.segment.bytes", "65536"); // each roll syncs
         transactions.put("min.compaction.lag.ms", "10000"); // or compaction hides where replicas differ
+        Map<String, String> input = new HashMap<>(small);
+        input.put("flush.messages", "1"); // the job's output can only be exact if its input stays
         admin.createTopics(List.of(
                         topic(OFFSETS, 1, QUICKLY_COMPACTED),
                         topic(TRANSACTIONS, 1, transactions),
-                        topic(EventFeed.EVENTS, 1, small),
+                        topic(EventFeed.EVENTS, 1, input),
                         topic(EventFeed.LATEST, 1, QUICKLY_COMPACTED),
                         topic(CountingJob.OUTPUT, 1, small),
                         topic(SurvivingProducers.TOPIC, 2, small),

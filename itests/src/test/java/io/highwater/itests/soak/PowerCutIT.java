@@ -34,16 +34,14 @@ import org.junit.jupiter.params.provider.MethodSource;
  *
  * <p>It needs root, loop devices, {@code perl} and Python's confluent-kafka. After each cut, the nodes start unaided,
  * get in sync, and report no corruption. Each application does new work, and the restarted producers commit at their
- * first attempt. The commit of each surviving producer is whole, or it is refused and nothing of it is read. It may be
- * refused only if all nodes have lost power without flushing. The next transaction succeeds. {@code read_committed}
- * reaches the end of each partition. It returns no record of a transaction that was aborted or left open, and no marker
- * commits the records of two transactions. Replicas have the same record wherever they have one, and all offsets that
- * no cleaner has reached. This includes {@code __transaction_state} and {@code __consumer_offsets}.
+ * first attempt. Each surviving producer commits its open transaction, and the next one. {@code read_committed} reaches
+ * the end of each partition. It returns each acknowledged commit whole, and no record of a transaction that was aborted
+ * or left open. No marker commits the records of two transactions. The job's output and changelog are exact, and no
+ * stream thread dies. Replicas have the same record wherever they have one, and all offsets that no cleaner has reached.
+ * This includes {@code __transaction_state} and {@code __consumer_offsets}.
  *
- * <p>With flushing, or when one of three nodes is cut, no acknowledged record or offset is lost, each transaction is
- * whole, the job's output and changelog are exact, and no stream thread dies. When all nodes lose power without
- * flushing, the test only counts the lost records. A transaction from before the cut may then be lost in part, and a
- * stream thread that dies is replaced.
+ * <p>If each write is flushed, or one of three nodes is cut, no acknowledged record or offset is lost. Otherwise the test
+ * only counts the lost plain records. {@code -Dhighwater.cuts.transactions=false} flushes no transactions, and must fail.
  *
  * <p>Each cut prints a line with the seed. {@code -Dhighwater.cuts.seed=N} repeats the random choices, but not the
  * timing, and {@code -Dhighwater.cuts.shapes=ALL_THREE} chooses shapes by a pattern. After a failure, the logs and the
@@ -56,6 +54,8 @@ class PowerCutIT {
 
     /** A pattern that chooses shapes by name. */
     private static final String SHAPES = System.getProperty("highwater.cuts.shapes", ".*");
+
+    private static final String FLUSHES_TRANSACTIONS = System.getProperty("highwater.cuts.transactions", "true");
 
     private static final List<WriteBack> WRITE_BACKS = List.of(WriteBack.values());
 
@@ -168,6 +168,7 @@ class PowerCutIT {
     private static String settings(Series series) {
         return """
             log.flush.interval.messages=1
+            highwater.transaction.flush.enable=%s
             default.replication.factor=%d
             min.insync.replicas=%d
             offsets.topic.num.partitions=1
@@ -183,6 +184,7 @@ class PowerCutIT {
             controller.quorum.election.backoff.max.ms=300
             broker.session.timeout.ms=3000
             highwater.controller.disconnect.grace.ms=%d
-            """.formatted(series.nodes(), series.nodes() / 2 + 1, series.fencesLate() ? -1 : 200);
+            """.formatted(
+                        FLUSHES_TRANSACTIONS, series.nodes(), series.nodes() / 2 + 1, series.fencesLate() ? -1 : 200);
     }
 }

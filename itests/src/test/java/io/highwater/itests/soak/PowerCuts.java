@@ -47,8 +47,7 @@ final class PowerCuts {
                 : List.of(cluster.nodes().get(random.nextBoolean() ? coordinator - 1 : random.nextInt(shape.nodes)));
         workload.speedUp();
         survivors.write(SurvivingProducers.Moment.BEFORE_THE_SYNC);
-        boolean syncs = writeBack != WriteBack.ANY_FILES || random.nextBoolean();
-        if (syncs) {
+        if (writeBack != WriteBack.ANY_FILES || random.nextBoolean()) {
             workload.whileOpen(() -> victims.forEach(disks::syncAll));
         }
         workload.feed.awaitAcknowledged(workload.feed.next() + 10 + random.nextInt(15));
@@ -72,7 +71,7 @@ final class PowerCuts {
         awaitInSync();
         survivors.finishTheRest();
         check(offsets);
-        survivors.check(shape.mayLoseRecords(), syncs);
+        survivors.check();
         return victims.stream().map(NodeProcess::id).toList();
     }
 

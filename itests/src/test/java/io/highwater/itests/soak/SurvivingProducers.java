@@ -15,8 +15,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.common.KafkaException;
-import org.jspecify.annotations.Nullable;
 
 /** Producers of Java and librdkafka that outlive one power cut, most of them inside a transaction. For one thread. */
 final class SurvivingProducers implements AutoCloseable {
@@ -40,18 +38,11 @@ final class SurvivingProducers implements AutoCloseable {
     private static final class Survivor {
         final String name;
         final List<Moment> writes;
-        final Function<String, TransactionalProducer> client;
-        TransactionalProducer producer;
-
-        @Nullable
-        KafkaException refusal;
-
-        boolean wasRestarted;
+        final TransactionalProducer producer;
 
         Survivor(String name, List<Moment> writes, Function<String, TransactionalProducer> client) {
             this.name = name;
             this.writes = writes;
-            this.client = client;
             this.producer = client.apply(name);
             producer.begin();
         }
@@ -62,16 +53,11 @@ final class SurvivingProducers implements AutoCloseable {
                     .forEach(partition -> producer.send(partition, name));
         }
 
-        /** Commits, or does what an application does after a refusal. Then its next transaction must succeed. */
+        /** Commits, and then commits another transaction. */
         void finish() {
-            try {
-                sendOffsetIfFirst();
-                write(Moment.AFTER_THE_RESTART);
-                producer.commit();
-            } catch (KafkaException refused) {
-                refusal = refused;
-                abortOrRestart();
-            }
+            sendOffsetIfFirst();
+            write(Moment.AFTER_THE_RESTART);
+            producer.commit();
             producer.begin();
             sendOffsetIfFirst();
             IntStream.range(0, 2).forEach(partition -> producer.send(partition, name + "-next"));
@@ -86,16 +72,6 @@ final class SurvivingProducers implements AutoCloseable {
         private void sendOffsetIfFirst() {
             if (name.endsWith(OFFSET_FIRST)) {
                 producer.sendOffset();
-            }
-        }
-
-        private void abortOrRestart() {
-            try {
-                producer.abort();
-            } catch (KafkaException fatal) {
-                producer.close();
-                producer = client.apply(name);
-                wasRestarted = true;
             }
         }
     }
@@ -140,13 +116,8 @@ final class SurvivingProducers implements AutoCloseable {
         all.stream().filter(Survivor::needsLiveBrokers).forEach(Survivor::finish);
     }
 
-    /**
-     * Each acknowledged commit is whole, and nothing of a refused one is read. No transaction may be open any more.
-     *
-     * @param mayRefuse whether the cut may have lost records
-     * @param wasSynced whether the coordinator's disk had the producers
-     */
-    void check(boolean mayRefuse, boolean wasSynced) {
+    /** Each commit is whole. No transaction may be open any more. */
+    void check() {
         List<String> read =
                 Clients.readAll(servers, TOPIC, CutWorkload.clientSettings("isolation.level", "read_committed"))
                         .stream()
@@ -154,20 +125,11 @@ final class SurvivingProducers implements AutoCloseable {
                         .toList();
         for (Survivor one : all) {
             assertThat(Collections.frequency(read, one.name))
-                    .as(
-                            "records of %s, whose commit was %s",
-                            one.name, one.refusal == null ? "acknowledged" : "refused")
-                    .isEqualTo(one.refusal == null ? 2 : 0);
+                    .as("records of %s", one.name)
+                    .isEqualTo(2);
             assertThat(Collections.frequency(read, one.name + "-next"))
                     .as("records after %s", one.name)
                     .isEqualTo(2);
-            if (!mayRefuse) {
-                assertThat(one.refusal).as("the refusal of %s", one.name).isNull();
-            } else if (wasSynced && one.writes.get(0) == Moment.AFTER_THE_RESTART) {
-                assertThat(one.wasRestarted)
-                        .as("whether the idle %s had a fatal error: %s", one.name, one.refusal)
-                        .isFalse();
-            }
         }
     }
 

@@ -23,8 +23,6 @@ interface TransactionalProducer extends AutoCloseable {
 
     void commit();
 
-    void abort();
-
     @Override
     void close();
 
@@ -65,11 +63,6 @@ interface TransactionalProducer extends AutoCloseable {
         @Override
         public void commit() {
             producer.commitTransaction();
-        }
-
-        @Override
-        public void abort() {
-            producer.abortTransaction();
         }
 
         @Override
@@ -128,11 +121,6 @@ interface TransactionalProducer extends AutoCloseable {
         @Override
         public void commit() {
             call("commit");
-        }
-
-        @Override
-        public void abort() {
-            call("abort");
         }
 
         @Override

@@ -1,12 +1,10 @@
 package io.highwater.itests.transactions;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.highwater.broker.cli.CommandRun;
 import io.highwater.itests.rig.Clients;
-import io.highwater.storage.dir.PowerLossFile;
 import io.highwater.testkit.HighwaterTestCluster;
 import io.highwater.testkit.PartitionCondition;
 import io.highwater.testkit.TestBroker;
@@ -28,7 +26,6 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.internals.Topic;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -92,47 +89,6 @@ class LostTransactionsIT {
         assertEnds("surviving", 9, "first", "fragment", "after");
         assertEnds("restarted", 9, "first", "fragment", "after");
         assertEnds("abandoned", 2, "first", "fragment");
-    }
-
-    /** The coordinators run all the time, and two topics have their only replica on another broker. */
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void aCommitIsRefusedOnlyIfAPartitionMayHaveLostItsRecords(boolean rebooted) throws Exception {
-        start(3);
-        Map<String, String> flushMessages = Map.of("surviving", "1000", "abandoned", "1");
-        List<TestBroker> others = new ArrayList<>(cluster.brokers());
-        Clients.admin(cluster)
-                .describeTransactions(flushMessages.keySet())
-                .all()
-                .get()
-                .values()
-                .forEach(transaction -> others.remove(cluster.broker(transaction.coordinatorId())));
-        TestBroker other = others.get(0);
-        IDS.forEach(id -> write(id, "open", 2));
-        for (String id : flushMessages.keySet()) {
-            String topic = "single-" + id;
-            cluster.createTopic(topic, List.of(List.of(other.id())), Map.of("flush.messages", flushMessages.get(id)));
-            producers.get(id).send(new ProducerRecord<>(topic, "open")).get();
-        }
-
-        other.kill();
-        if (rebooted) {
-            PowerLossFile.onStart(other.directory(), "another-boot", PowerLossFile.NEVER);
-        }
-        other.start();
-        other.stop(); // the loss is remembered
-        other.start();
-        IDS.forEach(id -> cluster.await(id, 0, PartitionCondition.fullyReplicated()));
-
-        for (String id : IDS) {
-            if (rebooted && id.equals("surviving")) {
-                assertThatThrownBy(producers.get(id)::commitTransaction).isInstanceOf(ProducerFencedException.class);
-                assertEnds(id, 1, "first");
-            } else {
-                producers.get(id).commitTransaction();
-                assertEnds(id, 2, "first", "open");
-            }
-        }
     }
 
     @Test

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param lastOffset of the records (inclusive), -1 if refused
  * @param logAppendTimeMs the records' time if the topic uses LogAppendTime, else -1
  * @param duplicate whether the records were in the log already; offsets and time are then those of the first attempt
- * @param mustFlush whether {@code flush.messages} requires a {@link SharedLog#sync} before the append is
- *     acknowledged
+ * @param mustFlush whether {@code flush.messages} or a transaction requires a {@link SharedLog#sync} before the append
+ *     is acknowledged
  * @param diskFailure the exception, with KAFKA_STORAGE_ERROR; the log is unchanged and can still be used
  */
 public record AppendResult(

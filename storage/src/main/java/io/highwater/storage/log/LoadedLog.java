@@ -11,6 +11,7 @@ import io.highwater.storage.damage.KnownDamage;
  * @param recoveryPoint all below it is flushed
  * @param damage as stored, and as found while it was opened
  * @param endsEarly see {@link SharedLog#endsEarly}
+ * @param hasUnflushedTransactions whether a batch from the recovery point on is of a transaction
  */
 record LoadedLog(
         SegmentList segments,
@@ -18,4 +19,5 @@ record LoadedLog(
         long logEndOffset,
         long recoveryPoint,
         KnownDamage damage,
-        boolean endsEarly) {}
+        boolean endsEarly,
+        boolean hasUnflushedTransactions) {}

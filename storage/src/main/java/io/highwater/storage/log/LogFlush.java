@@ -4,6 +4,9 @@ import io.highwater.storage.dir.DurableFiles;
 import io.highwater.storage.segment.SegmentLease;
 import java.io.IOException;
 import java.io.SyncFailedException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.record.internal.RecordBatch;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -195,8 +198,24 @@ final class LogFlush {
         state.files.tasks().soon("write the leader epochs of " + state.topicPartition, this::flushEpochs);
     }
 
-    /** Whether more records are not synced than {@code flush.messages} allows. */
+    /** Whether a transaction depends on the batch: its records, offsets and markers, and its coordinator's state. */
+    static boolean isOfTransaction(TopicPartition partition, RecordBatch batch) {
+        return batch.isTransactional() || partition.topic().equals(Topic.TRANSACTION_STATE_TOPIC_NAME);
+    }
+
+    /** Whether a leader must sync before it acknowledges this batch. A plain one never needs it for a transaction. */
+    boolean isNeededFor(RecordBatch batch) {
+        return hasTooManyRecords()
+                || (state.settings.flush().transactions() && isOfTransaction(state.topicPartition, batch));
+    }
+
+    /** Whether a replica must sync before its whole log counts towards a commit. */
     boolean isOverdue() {
+        return hasTooManyRecords()
+                || (state.settings.flush().transactions() && state.transactionsEndOffset > state.syncedOffset());
+    }
+
+    private boolean hasTooManyRecords() {
         return state.logEndOffset - state.syncedOffset()
                 >= state.settings.flush().messages();
     }

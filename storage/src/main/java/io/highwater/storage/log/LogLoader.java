@@ -61,6 +61,8 @@ final class LogLoader {
 
     private boolean wasCut;
 
+    private boolean hasUnflushedTransactions;
+
     LogLoader(
             LogOpenOptions options,
             LogFiles files,
@@ -140,7 +142,8 @@ final class LogLoader {
                 logEndOffset,
                 Math.max(recoveryPoint, localStart),
                 damage.known(),
-                wasCut || logEndOffset < claimedEnd || damage.known().covers(logEndOffset - 1));
+                wasCut || logEndOffset < claimedEnd || damage.known().covers(logEndOffset - 1),
+                hasUnflushedTransactions);
     }
 
     /** Closes what a failed {@link #load} had opened. */
@@ -241,6 +244,13 @@ final class LogLoader {
             }
             recover(segment);
             options.progress().onSegment(options.topicPartition(), i + 1, unflushed.size());
+        }
+        if (!distrustsCache
+                && hasUnflushedTransactions
+                && options.settings().flush().transactions()) {
+            for (Segment segment : unflushed()) { // only their batches have shown that the disk was promised
+                segment.rewriteLostPages();
+            }
         }
     }
 
@@ -397,6 +407,8 @@ final class LogLoader {
                 && batch.baseOffset() >= options.recoveryPoint()) {
             epochs.assign(batch.partitionLeaderEpoch(), batch.baseOffset());
         }
+        hasUnflushedTransactions |= batch.lastOffset() >= options.recoveryPoint()
+                && LogFlush.isOfTransaction(options.topicPartition(), batch);
         CompletedTransaction completed = before.replay(batch);
         if (completed != null && completed.aborted()) {
             segment.addAborted(new AbortedTxn(

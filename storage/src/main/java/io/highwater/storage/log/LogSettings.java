@@ -101,8 +101,9 @@ public record LogSettings(
      *
      * @param messages after this many unflushed records
      * @param ms after this long
+     * @param transactions whether each batch that a transaction depends on is synced; a setting of the broker
      */
-    public record Flush(long messages, long ms) {}
+    public record Flush(long messages, long ms, boolean transactions) {}
 
     /**
      * Settings that leader and controller use.
@@ -169,13 +170,22 @@ public record LogSettings(
                         p.number(TopicConfig.MAX_COMPACTION_LAG_MS_CONFIG),
                         p.ratio(TopicConfig.MIN_CLEANABLE_DIRTY_RATIO_CONFIG)),
                 messages(p),
-                new Flush(p.number(TopicConfig.FLUSH_MESSAGES_INTERVAL_CONFIG), p.number(TopicConfig.FLUSH_MS_CONFIG)),
+                new Flush(
+                        p.number(TopicConfig.FLUSH_MESSAGES_INTERVAL_CONFIG),
+                        p.number(TopicConfig.FLUSH_MS_CONFIG),
+                        false),
                 new Replication(
                         p.integer(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG),
                         p.flag(TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG),
                         p.list("leader.replication.throttled.replicas"),
                         p.list("follower.replication.throttled.replicas")),
                 tiering(p));
+    }
+
+    /** The same, with {@link Flush#transactions}. */
+    public LogSettings flushingTransactions() {
+        Flush with = new Flush(flush.messages, flush.ms, true);
+        return new LogSettings(raw, segment, retention, compaction, messages, with, replication, tiering);
     }
 
     /**

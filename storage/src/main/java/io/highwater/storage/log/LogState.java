@@ -55,6 +55,9 @@ final class LogState {
     /** Next offset to be written; set after the bytes were written. */
     volatile long logEndOffset;
 
+    /** No batch from here on {@linkplain LogFlush#isOfTransaction is of a transaction}, unless it is synced. */
+    volatile long transactionsEndOffset;
+
     /** All below it has been compacted, if the log was ever compacted; see {@link LogCompaction#firstDirtyOffset}. */
     volatile long firstDirtyOffset;
 
@@ -123,6 +126,7 @@ final class LogState {
         this.logEndOffset = loaded.logEndOffset();
         this.recoveryPoint = loaded.recoveryPoint();
         this.syncedOffset = recoveryPoint;
+        this.transactionsEndOffset = loaded.hasUnflushedTransactions() ? logEndOffset : 0;
         this.firstDirtyOffset = options.firstDirtyOffset() <= loaded.logEndOffset() ? options.firstDirtyOffset() : 0;
         this.recentBatches = new RecentBatchSearch(this);
     }
@@ -182,6 +186,7 @@ final class LogState {
         logEndOffset = offset;
         recoveryPoint = Math.min(recoveryPoint, offset);
         syncedOffset = Math.min(syncedOffset, offset);
+        transactionsEndOffset = Math.min(transactionsEndOffset, offset);
         start = new Start(Math.min(logStartOffset(), offset), Math.min(localStartOffset(), offset));
         ownStartOffset = Math.min(ownStartOffset, offset);
         copiedEndOffset = Math.min(copiedEndOffset, offset);
@@ -209,6 +214,7 @@ final class LogState {
         logEndOffset = offset;
         recoveryPoint = offset;
         syncedOffset = offset;
+        transactionsEndOffset = 0;
         outdateReads();
     }
 

@@ -70,7 +70,7 @@ final class LogWriter {
                         result.duplicateOf().firstOffset(),
                         result.duplicateOf().lastOffset(),
                         batch.logAppendTimeMs() < 0 ? -1 : result.duplicateOf().timestampMs(),
-                        result.duplicateOf().lastOffset() >= state.syncedOffset() && flush.isOverdue());
+                        result.duplicateOf().lastOffset() >= state.syncedOffset() && flush.isNeededFor(header));
             }
         }
         long last = header.lastOffset();
@@ -83,7 +83,7 @@ final class LogWriter {
             return diskFailed(e);
         }
         publish(last + 1);
-        return AppendResult.written(first, last, batch.logAppendTimeMs(), flush.isOverdue());
+        return AppendResult.written(first, last, batch.logAppendTimeMs(), flush.isNeededFor(header));
     }
 
     /** The segment for the next batches: the active one, or a new one. */
@@ -161,6 +161,9 @@ final class LogWriter {
         CompletedTransaction completed = state.producers.replay(batch);
         if (batch.isTransactional()) {
             state.producers.onActive(batch.producerId(), nowMs);
+        }
+        if (LogFlush.isOfTransaction(state.topicPartition, batch)) {
+            state.transactionsEndOffset = batch.nextOffset();
         }
         if (completed != null && completed.aborted()) {
             try {

@@ -114,7 +114,7 @@ public abstract sealed class SharedLog implements LogOffsets permits PartitionLo
         return state.syncedOffset();
     }
 
-    /** Whether {@code flush.messages} requires a {@link #sync} before the log's end is acknowledged. */
+    /** Whether {@code flush.messages} or a transaction requires a {@link #sync} before the log's end is committed. */
     public boolean mustSync() {
         return flush.isOverdue();
     }

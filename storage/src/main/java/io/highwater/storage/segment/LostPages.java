@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
  * that saw the failure. For a recovery, while nothing else changes the file.
  *
  * <p>A log's unflushed segments are checked after a failed sync, also in a new process. A log with
- * {@code flush.messages} is checked after every crash, which reads those segments a second time. Where the file system
- * has no reads past the page cache, the segments are written again as a whole.
+ * {@code flush.messages} or with transactions is checked after every crash, which reads those segments a second time.
+ * Where the file system has no reads past the page cache, the segments are written again as a whole.
  */
 final class LostPages {
     private static final Logger log = LoggerFactory.getLogger(LostPages.class);

@@ -42,7 +42,8 @@ class LogReaderTest {
                 files,
                 LeaderEpochHistory.open(directory),
                 ProducerStates.open(directory, 1_000),
-                new LoadedLog(segments, startWhenTheReadBegan, 9, 9, KnownDamage.open(directory, List.of()), false));
+                new LoadedLog(
+                        segments, startWhenTheReadBegan, 9, 9, KnownDamage.open(directory, List.of()), false, false));
 
         assertThat(new PartitionLog(state).read(3, 1_000, 9, true)).isNull();
 

@@ -27,7 +27,7 @@ class LogSettingsTest {
         assertThat(settings.messages())
                 .isEqualTo(new LogSettings.Messages(
                         1048588, 2147483639, null, TimestampType.CREATE_TIME, Long.MAX_VALUE, 3600000L, false));
-        assertThat(settings.flush()).isEqualTo(new LogSettings.Flush(Long.MAX_VALUE, Long.MAX_VALUE));
+        assertThat(settings.flush()).isEqualTo(new LogSettings.Flush(Long.MAX_VALUE, Long.MAX_VALUE, false));
         assertThat(settings.replication()).isEqualTo(new LogSettings.Replication(1, false, List.of(), List.of()));
         assertThat(settings.tiering()).isEqualTo(new LogSettings.Tiering(false, -2, -2, false, false, -1, 0));
     }
@@ -74,7 +74,7 @@ class LogSettingsTest {
         assertThat(settings.compaction()).isEqualTo(new LogSettings.Compaction(true, 7, 8, 9, 0.25));
         assertThat(settings.messages())
                 .isEqualTo(new LogSettings.Messages(10, 11, null, TimestampType.LOG_APPEND_TIME, 12, 13, true));
-        assertThat(settings.flush()).isEqualTo(new LogSettings.Flush(14, 15));
+        assertThat(settings.flush()).isEqualTo(new LogSettings.Flush(14, 15, false));
         assertThat(settings.replication())
                 .isEqualTo(new LogSettings.Replication(2, true, List.of("0:1", "1:2"), List.of("*")));
         assertThat(settings.tiering()).isEqualTo(new LogSettings.Tiering(true, 16, 17, true, true, 18, 19));

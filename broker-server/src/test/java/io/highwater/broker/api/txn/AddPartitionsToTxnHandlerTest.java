@@ -10,7 +10,6 @@ import io.highwater.broker.api.groups.OneStatePartition;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.ImageBuilder;
 import io.highwater.controlplane.access.Authorizer;
-import io.highwater.coordination.txn.PowerLosses;
 import io.highwater.coordination.txn.TransactionCoordination;
 import java.util.List;
 import java.util.Map;
@@ -43,8 +42,7 @@ class AddPartitionsToTxnHandlerTest {
             new OneStatePartition(),
             marker -> CompletableFuture.completedFuture(Map.of()),
             producerIds::getAndIncrement,
-            () -> (short) 2,
-            PowerLosses.NONE);
+            () -> (short) 2);
     private final ClusterImage image = new ImageBuilder()
             .topic(topic("orders", 1, 1))
             .topic(topic("secret", 1, 1))

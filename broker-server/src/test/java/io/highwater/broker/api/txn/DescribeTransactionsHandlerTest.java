@@ -13,7 +13,6 @@ import io.highwater.broker.coordinator.txn.OutcomeQuery;
 import io.highwater.controlplane.ImageBuilder;
 import io.highwater.controlplane.access.Authorizer;
 import io.highwater.coordination.txn.Orphan;
-import io.highwater.coordination.txn.PowerLosses;
 import io.highwater.coordination.txn.TransactionCoordination;
 import java.util.List;
 import java.util.Map;
@@ -47,8 +46,7 @@ class DescribeTransactionsHandlerTest {
             new OneStatePartition(),
             marker -> CompletableFuture.completedFuture(Map.of()),
             () -> PRODUCER,
-            () -> (short) 2,
-            PowerLosses.NONE);
+            () -> (short) 2);
 
     @BeforeEach
     void begin() {

@@ -10,7 +10,6 @@ import io.highwater.coordination.share.ShareCoordination;
 import io.highwater.coordination.share.SharePartitionId;
 import io.highwater.coordination.share.ShareState;
 import io.highwater.coordination.share.StateRequest;
-import io.highwater.coordination.txn.PowerLosses;
 import io.highwater.coordination.txn.TransactionCoordination;
 import java.net.InetAddress;
 import java.util.List;
@@ -78,12 +77,8 @@ enum CoordinatorKind {
         @Override
         Started start(StateTopic log) {
             var transactions = new TransactionCoordination(
-                    Map.of(),
-                    log,
-                    marker -> new CompletableFuture<>(),
-                    new AtomicLong()::incrementAndGet,
-                    () -> (short) 2,
-                    PowerLosses.NONE);
+                    Map.of(), log, marker -> new CompletableFuture<>(), new AtomicLong()::incrementAndGet, () ->
+                            (short) 2);
             return new Started(
                     transactions,
                     id -> transactions
