@@ -12,7 +12,7 @@
   <name>Highwater benchmark</name>
   <description>Measures Highwater beside Kafka: bin/benchmark.</description>
 
-  <!-- Only the harness, and libraries that the broker has too. -->
+  <!-- Only the harness, Kafka Streams, and libraries that the broker has too. -->
   <dependencies>
     <!-- For the planner, which is timed in a process of its own. -->
     <dependency>
@@ -29,6 +29,11 @@
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-clients</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-streams</artifactId>
+      <version>${kafka.version}</version>
     </dependency>
     <dependency>
       <groupId>com.github.luben</groupId>

@@ -36,6 +36,7 @@ record Section(String name, int nodes, boolean tls, boolean freshNodes, List<Sce
                 || name.equals(BusyDiskSections.BEYOND_MEMORY)
                 || name.equals(BusyDiskSections.BUSY_DISK)
                 || name.equals(ApplicationsSection.NAME)
+                || name.equals(ExactlyOnceSections.DISK)
                 || name.equals(Sections.COLD_DISK)
                 || name.equals(Sections.VERIFY)
                 || name.equals(Sections.SCRUB)
@@ -72,6 +73,7 @@ record Section(String name, int nodes, boolean tls, boolean freshNodes, List<Sce
         return switch (name) {
             case Sections.HUNG_DISK, DiskSections.QUIET -> ClusterPlan.Disks.OWN;
             case DiskSections.SLOW -> ClusterPlan.Disks.ONE_SLOW;
+            case ExactlyOnceSections.VOLUME -> ClusterPlan.Disks.VOLUMES;
             case BusyDiskSections.SLOW_SYNCS -> ClusterPlan.Disks.SLOW_SYNCS;
             case BusyDiskSections.BEYOND_MEMORY, BusyDiskSections.BUSY_DISK ->
                 scenarios.stream().anyMatch(BusyDiskSections::needsVolumes)

@@ -55,6 +55,7 @@ record Sections(double length, double size) {
                         usual(),
                         new DiskSections(length, size).all(),
                         new BusyDiskSections(length, size).all(),
+                        new ExactlyOnceSections(length).all(),
                         new LargeSections(size).all())
                 .flatMap(List::stream)
                 .toList();
