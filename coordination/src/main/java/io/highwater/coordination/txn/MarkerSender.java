@@ -64,7 +64,7 @@ final class MarkerSender {
 
     /** Leadership is lost. */
     void close() {
-        deliveries.values().forEach(delivery -> delivery.ended.complete(null));
+        deliveries.values().forEach(Delivery::end);
         deliveries.clear();
     }
 
@@ -72,6 +72,12 @@ final class MarkerSender {
     CompletableFuture<Void> ended(String id) {
         Delivery delivery = deliveries.get(id);
         return delivery == null ? CompletableFuture.completedFuture(null) : delivery.ended;
+    }
+
+    /** As {@link #ended}, but as soon as the shard has decided the last record, which may yet be refused. */
+    CompletableFuture<Void> completing(String id) {
+        Delivery delivery = deliveries.get(id);
+        return delivery == null ? CompletableFuture.completedFuture(null) : delivery.completing;
     }
 
     /** Partitions that have no marker yet, or null if none is being sent for that id. */
@@ -101,6 +107,7 @@ final class MarkerSender {
         private final TransactionState decided;
         private final int epoch;
         private final CompletableFuture<Void> ended = new CompletableFuture<>();
+        private final CompletableFuture<Void> completing = new CompletableFuture<>();
         private volatile Set<TopicPartition> waiting;
 
         /** Whether the present step, markers or the last record, has failed before. */
@@ -111,6 +118,11 @@ final class MarkerSender {
             this.decided = decided;
             this.epoch = epoch;
             this.waiting = decided.partitions();
+        }
+
+        void end() {
+            completing.complete(null);
+            ended.complete(null);
         }
 
         void go() {
@@ -173,7 +185,7 @@ final class MarkerSender {
             var unused = completion.complete(id, decided).whenComplete((done, failure) -> {
                 if (failure == null) {
                     deliveries.remove(id, this);
-                    ended.complete(null);
+                    end();
                 } else {
                     isRetried = true;
                     retries.execute(this::go);

@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -50,7 +51,7 @@ public final class TransactionCoordination extends ShardCoordinator<TransactionS
     private static final int THREADS = 4;
     private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(30);
     private static final int MARKER_RETRY_MS = 100;
-    private static final int MAX_WAIT_FOR_END_MS = 20;
+    private static final int MAX_WAIT_FOR_END_MS = 50;
 
     /** Older requests know no PRODUCER_FENCED. */
     private static final short INIT_KNOWS_FENCED = 4;
@@ -154,8 +155,12 @@ public final class TransactionCoordination extends ShardCoordinator<TransactionS
         inDoubt.partitions().add(partition);
     }
 
+    /** The first requests of the next transaction are queued at once, so that their records share a sync with this. */
     private CompletableFuture<Void> complete(String id, TransactionState decided) {
-        return write("CompleteTransaction", id, shard -> shard.complete(id, decided));
+        return write("CompleteTransaction", id, shard -> {
+            shard.markers().completing(id).complete(null);
+            return shard.complete(id, decided);
+        });
     }
 
     /** Only what long ids and large transactions need beyond the usual. The caller estimates that by {@link #count}. */
@@ -253,7 +258,7 @@ public final class TransactionCoordination extends ShardCoordinator<TransactionS
         }
         return addOnce(id, producer, partitions, clientVersion)
                 .thenCompose(error -> error == Errors.CONCURRENT_TRANSACTIONS
-                        ? whenEnded(id).thenCompose(ended -> addOnce(id, producer, partitions, clientVersion))
+                        ? whenCompleting(id).thenCompose(ended -> addOnce(id, producer, partitions, clientVersion))
                         : CompletableFuture.completedFuture(error));
     }
 
@@ -275,14 +280,20 @@ public final class TransactionCoordination extends ShardCoordinator<TransactionS
      * The last transaction of an id mostly ends within some milliseconds. To wait here is shorter than to let the
      * client ask again.
      */
-    private CompletableFuture<Void> whenEnded(String id) {
-        return whenEnded(id, MAX_WAIT_FOR_END_MS);
+    private CompletableFuture<Void> whenCompleting(String id) {
+        return await(id, markers -> markers.completing(id), MAX_WAIT_FOR_END_MS);
     }
 
     /** Completes when the decided transaction of an id has ended, at the latest after {@code maxMs}. Never fails. */
     public CompletableFuture<Void> whenEnded(String id, long maxMs) {
+        return await(id, markers -> markers.ended(id), maxMs);
+    }
+
+    private CompletableFuture<Void> await(
+            String id, Function<MarkerSender, CompletableFuture<Void>> event, long maxMs) {
         return this.<MarkerSender>read("AwaitEnd", id, TransactionShard::markers)
-                .thenCompose(markers -> markers.ended(id).copy().completeOnTimeout(null, maxMs, TimeUnit.MILLISECONDS))
+                .thenCompose(
+                        markers -> event.apply(markers).copy().completeOnTimeout(null, maxMs, TimeUnit.MILLISECONDS))
                 .exceptionally(failure -> null);
     }
 
@@ -354,7 +365,7 @@ public final class TransactionCoordination extends ShardCoordinator<TransactionS
                         throw Errors.CONCURRENT_TRANSACTIONS.exception(
                                 "the commit of " + ids.get(0) + " has not reached all its partitions");
                     }
-                    return whenEnded(ids.get(0))
+                    return whenEnded(ids.get(0), MAX_WAIT_FOR_END_MS)
                             .thenCompose(ended -> finishCommits(during, partition, leaderEpoch, ids));
                 });
     }

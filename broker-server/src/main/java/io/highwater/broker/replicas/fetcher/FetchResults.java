@@ -29,22 +29,28 @@ final class FetchResults {
     private final ReplicationThrottle throttle;
     private final Clock clock;
     private final Runnable onIdle;
+    private final Runnable onSynced;
     private final SyncRound round;
     private final WaitingCopies copies;
     private final LongAdder bytes = new LongAdder();
 
-    /** @param onIdle called when the disk work of a partition has ended */
+    /**
+     * @param onIdle called when the disk work of a partition has ended
+     * @param onSynced called when a leader waits for a request that reports synced records
+     */
     FetchResults(
             LeaderConnector connector,
             PeerSettings settings,
             ReplicationThrottle throttle,
             Clock clock,
-            Runnable onIdle) {
+            Runnable onIdle,
+            Runnable onSynced) {
         this.connector = connector;
         this.settings = settings;
         this.throttle = throttle;
         this.clock = clock;
         this.onIdle = onIdle;
+        this.onSynced = onSynced;
         this.round = new SyncRound(
                 connector.loop(), (followed, outcome) -> whenDone(followed, outcome, Errors.NONE), onIdle);
         this.copies = new WaitingCopies(settings.responseMaxBytes() / 2, connector.loop(), onIdle);
@@ -69,17 +75,19 @@ final class FetchResults {
     void onResponse(
             FetchResponseData answer, FetchSessionHandler session, LeaderConnection leader, Runnable afterBounds) {
         Map<FollowedPartition, FetchPosition> outOfRange = new LinkedHashMap<>();
+        SyncGroup transactions = new SyncGroup();
         try {
             for (FetchableTopicResponse topic : answer.responses()) {
                 for (PartitionData data : topic.partitions()) {
                     FollowedPartition followed = session.asked(topic.topicId(), data.partitionIndex());
                     if (followed != null && !followed.isRemoved()) {
-                        handle(followed, data, outOfRange);
+                        handle(followed, data, outOfRange, transactions);
                     }
                 }
             }
         } finally {
             round.begin(clock.monotonicMs());
+            reportWhenSynced(transactions);
         }
         if (!outOfRange.isEmpty()) {
             askBounds(leader, outOfRange, afterBounds);
@@ -87,7 +95,10 @@ final class FetchResults {
     }
 
     private void handle(
-            FollowedPartition followed, PartitionData data, Map<FollowedPartition, FetchPosition> outOfRange) {
+            FollowedPartition followed,
+            PartitionData data,
+            Map<FollowedPartition, FetchPosition> outOfRange,
+            SyncGroup transactions) {
         FetchPosition asked = followed.sentPosition();
         if (asked == null) {
             return;
@@ -116,8 +127,26 @@ final class FetchResults {
             outOfRange.put(followed, asked);
         } else if (isSynced) {
             round.add(followed, outcome);
+        } else if (sizeBytes > 0
+                && !outcome.isComplete()
+                && followed.partition().log().mustSync()) {
+            followed.beginWatchedWork();
+            transactions.add(followed, outcome);
         } else {
             whenDone(followed, outcome, error);
+        }
+    }
+
+    /** Unlike a {@link SyncRound}, this holds back no request: writes to other partitions must not wait for a sync. */
+    private void reportWhenSynced(SyncGroup group) {
+        if (!group.isEmpty()) {
+            group.whenSynced(connector.loop(), () -> {
+                group.handOver((followed, outcome) -> {
+                    followed.endWork();
+                    whenDone(followed, outcome, Errors.NONE);
+                });
+                onSynced.run();
+            });
         }
     }
 

@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * wait. Used on the fetcher's event loop.
  */
 final class FollowedPartition {
+    /** See {@link #missFetch}. So much longer can a transaction's write take if its leader is a Kafka broker. */
+    private static final int WATCHED_WAIT_MS = 20;
 
     private final Partition partition;
 
@@ -123,6 +125,12 @@ final class FollowedPartition {
         return pendingWork > 0;
     }
 
+    /** As {@link #beginWork}, if the fetcher's long poll is ended after the work. */
+    void beginWatchedWork() {
+        beginWork();
+        missedFetches = WATCHED_WAIT_MS;
+    }
+
     /** {@link #endWork} must follow. */
     void beginWork() {
         pendingWork++;
@@ -131,8 +139,8 @@ final class FollowedPartition {
     }
 
     /**
-     * A fetch goes without this busy partition; returns how many ms it may wait. A request cannot be called back, so
-     * the partition would stand still for the rest of a long poll. The time grows, so that a slow disk costs few fetches.
+     * A fetch goes without this busy partition; returns how many ms it may wait. Kafka lets no request be called
+     * back, so the partition would stand still for the rest of a long poll. The time grows, so that a slow disk costs few fetches.
      */
     int missFetch() {
         return ++missedFetches;

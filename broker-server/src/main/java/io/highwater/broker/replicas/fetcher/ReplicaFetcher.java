@@ -63,7 +63,7 @@ final class ReplicaFetcher {
     private boolean longPollEnded;
     private boolean fetchScheduled;
 
-    /** Whether a partition or a leader epoch has come since the last request. */
+    /** Whether a partition, a leader epoch or the end of a sync has come since the last request. */
     private boolean hasUnsent;
 
     /** Such a fetch does not wait: only the next one shows the leader that its responses arrive again. */
@@ -79,7 +79,7 @@ final class ReplicaFetcher {
         this.loop = connector.loop();
         this.session = new FetchSessionHandler(settings.partitionMaxBytes());
         this.partitions = new FetcherPartitions(connector.leaderId(), connector, throttle::holdsBack, session);
-        this.results = new FetchResults(connector, settings, throttle, clock, this::fetchNextOrRetry);
+        this.results = new FetchResults(connector, settings, throttle, clock, this::fetchNextOrRetry, this::onSynced);
     }
 
     /** The partition follows this leader, or has a new leader epoch. Any thread. */
@@ -89,6 +89,12 @@ final class ReplicaFetcher {
             hasUnsent = true;
             scheduleFetch();
         });
+    }
+
+    private void onSynced() {
+        hasUnsent = true;
+        endLongPoll();
+        fetchNextOrRetry();
     }
 
     /** Otherwise writes to a new leader would wait for up to {@code replica.fetch.wait.max.ms}. */

@@ -3,11 +3,6 @@ package io.highwater.broker.replicas.fetcher;
 import io.highwater.broker.partition.FetcherAction;
 import io.netty.channel.EventLoop;
 import io.vertx.core.Future;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 
 /**
@@ -16,16 +11,13 @@ import java.util.function.BiConsumer;
  * fetcher's event loop.
  */
 final class SyncRound {
-    /** After this, the fetcher goes on without the partitions that still wait. */
-    static final long MAX_WAIT_MS = 100;
-
     /** For so long after records that need no sync, nothing is held back: their producers would wait for others. */
     static final long AFTER_PLAIN_RECORDS_MS = 1_000;
 
     private final EventLoop loop;
     private final BiConsumer<FollowedPartition, Future<FetcherAction>> handOver;
     private final Runnable onEnd;
-    private final Map<FollowedPartition, Future<FetcherAction>> syncs = new LinkedHashMap<>();
+    private final SyncGroup syncs = new SyncGroup();
     private long mayWaitFromMs = Long.MIN_VALUE;
 
     /**
@@ -40,8 +32,7 @@ final class SyncRound {
 
     /** The partition has got records that it syncs. */
     void add(FollowedPartition followed, Future<FetcherAction> outcome) {
-        followed.setDiskWork(outcome);
-        syncs.put(followed, outcome);
+        syncs.add(followed, outcome);
     }
 
     /** A partition has got records that it does not sync. */
@@ -52,16 +43,10 @@ final class SyncRound {
     /** All partitions of the response have been added. */
     void begin(long nowMs) {
         if (syncs.isEmpty() || nowMs < mayWaitFromMs) {
-            handOverAll();
-            return;
+            syncs.handOver(handOver);
+        } else {
+            syncs.whenSynced(loop, this::end);
         }
-        ScheduledFuture<?> timer = loop.schedule(this::end, MAX_WAIT_MS, TimeUnit.MILLISECONDS);
-        Future.join(List.copyOf(syncs.values()))
-                .onComplete(all -> loop.execute(() -> {
-                    if (timer.cancel(false)) {
-                        end();
-                    }
-                }));
     }
 
     /** Whether no request may be sent now. */
@@ -70,12 +55,7 @@ final class SyncRound {
     }
 
     private void end() {
-        handOverAll();
+        syncs.handOver(handOver);
         onEnd.run();
-    }
-
-    private void handOverAll() {
-        syncs.forEach(handOver);
-        syncs.clear();
     }
 }

@@ -5,7 +5,7 @@
  * {@code partition}, which decides what they mean for a log.
  *
  * <p>{@code SyncRound} holds the next fetch back until the records of a response are synced, if their topic asks for
- * that.
+ * that. For transactions, the fetcher goes on without the partitions of a {@code SyncGroup}.
  */
 @NullMarked
 package io.highwater.broker.replicas.fetcher;

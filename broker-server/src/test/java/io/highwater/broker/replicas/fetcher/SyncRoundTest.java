@@ -47,13 +47,13 @@ class SyncRoundTest {
         round.begin(0);
 
         first.complete(FetcherAction.GO_ON);
-        pass(SyncRound.MAX_WAIT_MS - 1);
+        pass(SyncGroup.MAX_WAIT_MS - 1);
         assertThat(round.holdsBack()).isTrue();
         second.complete(FetcherAction.GO_ON);
         pass(0);
 
         assertThat(round.holdsBack()).isFalse();
-        pass(SyncRound.MAX_WAIT_MS);
+        pass(SyncGroup.MAX_WAIT_MS);
         assertThat(events).containsExactly("synced", "synced", "fetch");
     }
 
@@ -61,9 +61,9 @@ class SyncRoundTest {
     void theOthersGoOnWithoutASlowSyncWhoseEndDoesNotEndTheNextRound() {
         round.begin(0);
         first.complete(FetcherAction.GO_ON);
-        pass(SyncRound.MAX_WAIT_MS);
+        pass(SyncGroup.MAX_WAIT_MS);
         round.add(followed, Promise.<FetcherAction>promise().future());
-        round.begin(SyncRound.MAX_WAIT_MS);
+        round.begin(SyncGroup.MAX_WAIT_MS);
 
         second.complete(FetcherAction.GO_ON);
         pass(0);
