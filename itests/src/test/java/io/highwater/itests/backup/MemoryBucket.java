@@ -261,6 +261,9 @@ final class MemoryBucket implements AutoCloseable {
 
     private static void send(HttpExchange exchange, Response response) throws IOException {
         try (exchange) {
+            if (exchange.getRequestMethod().equals("PUT") && response.status() == 200) {
+                exchange.getResponseHeaders().add("ETag", "\"tag\"");
+            }
             exchange.sendResponseHeaders(response.status(), response.body().length == 0 ? -1 : response.body().length);
             exchange.getResponseBody().write(response.body());
         }

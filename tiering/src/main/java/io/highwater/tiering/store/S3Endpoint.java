@@ -28,8 +28,11 @@ final class S3Endpoint implements ExecutionInterceptor {
         }
         String host = endpoint.getRawAuthority().split(":", 2)[0];
         String portAndPath = endpoint.getRawAuthority().substring(host.length()) + endpoint.getRawPath();
+        // The overload with a consumer would drop the interceptors that the builder has.
         return builder.endpointOverride(URI.create(endpoint.getScheme() + "://" + STAND_IN + portAndPath))
-                .overrideConfiguration(settings -> settings.addExecutionInterceptor(new S3Endpoint(host)));
+                .overrideConfiguration(builder.overrideConfiguration().toBuilder()
+                        .addExecutionInterceptor(new S3Endpoint(host))
+                        .build());
     }
 
     @Override

@@ -257,7 +257,23 @@ final class S3Store implements ObjectStore {
                 .build();
         RequestBody body = RequestBody.fromContentProvider(
                 () -> S3Calls.asProgress(content.newStream()), size, "application/octet-stream");
-        var unused = call(Action.WRITE, key, () -> client().putObject(request, body));
+        var response = call(Action.WRITE, key, () -> client().putObject(request, body));
+        if (response.eTag() == null && size > 0) {
+            confirmEnd(key, size);
+        }
+    }
+
+    /** S3 confirms an upload with an entity tag. An empty answer without one may be from a proxy. */
+    private void confirmEnd(String key, long size) throws IOException {
+        try {
+            read(key, size - 1, ByteBuffer.allocate(1));
+        } catch (IOException e) {
+            throw new IOException(
+                    "cannot write " + locationOf(key)
+                            + ": the answer has no ETag, and the object cannot be read back; a"
+                            + " proxy may have sent it: " + e.getMessage(),
+                    e);
+        }
     }
 
     private byte[] download(String key, long position, int maxLength) throws IOException {

@@ -42,6 +42,7 @@ final class BucketWithRights implements HttpHandler {
                 answer(exchange, 200, "<ListBucketResult></ListBucketResult>".getBytes(ISO_8859_1));
             } else if (exchange.getRequestMethod().equals("PUT")) {
                 objects.put(key, withoutSignatures(exchange, body));
+                exchange.getResponseHeaders().add("ETag", "\"tag\"");
                 exchange.sendResponseHeaders(200, -1);
             } else if (exchange.getRequestMethod().equals("DELETE")) {
                 objects.remove(key);

@@ -10,6 +10,7 @@ import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ProxySelector;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,9 +45,13 @@ class S3AnswersTest {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", S3AnswersTest::send);
         server.start();
-        store = ObjectStores.open(Map.of(
+        store = open("127.0.0.1");
+    }
+
+    private static ObjectStore open(String host) throws IOException {
+        return ObjectStores.open(Map.of(
                 "address",
-                "s3://bucket?region=us-east-1&endpoint=http://127.0.0.1:"
+                "s3://bucket?region=us-east-1&endpoint=http://" + host + ":"
                         + server.getAddress().getPort(),
                 "storage.aws.access.key.id",
                 "test",
@@ -115,10 +120,37 @@ class S3AnswersTest {
                 .withMessageContaining("text/html");
     }
 
+    /** The store is its own proxy, so that the name needs no name server. */
+    @Test
+    void aWebPageIsRefusedAtAHostWithAnUnderscoreToo() throws IOException {
+        answer = new Answer(200, Map.of("Content-Type", "text/html", "ETag", "page"), PAGE, false);
+        ProxySelector before = ProxySelector.getDefault();
+        ProxySelector.setDefault(ProxySelector.of(server.getAddress()));
+        try (ObjectStore named = open("object_store.invalid")) {
+            assertThatIOException()
+                    .isThrownBy(() -> named.put("key", new byte[3]))
+                    .withMessageContaining("text/html");
+        } finally {
+            ProxySelector.setDefault(before);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {200, 202, 204})
+    void anEmptyAnswerWithoutAnEntityTagConfirmsNoUploadThatCannotBeRead(int status) {
+        answer = new Answer(status, Map.of(), "", false);
+
+        for (int size : new int[] {1, 3}) {
+            assertThatIOException()
+                    .isThrownBy(() -> store.put("key", new byte[size]))
+                    .withMessageContaining("has no ETag");
+        }
+    }
+
     /** As Google's server answers. */
     @Test
     void anEmptyAnswerConfirmsAnUploadWhateverItsType() {
-        answer = new Answer(200, Map.of("Content-Type", "text/html; charset=UTF-8"), "", false);
+        answer = new Answer(200, Map.of("Content-Type", "text/html; charset=UTF-8", "ETag", "\"a\""), "", false);
 
         assertThatNoException().isThrownBy(() -> store.put("key", new byte[3]));
     }

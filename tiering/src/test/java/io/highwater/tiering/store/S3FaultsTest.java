@@ -113,6 +113,7 @@ class S3FaultsTest {
             exchange.getRequestHeaders()
                     .forEach((name, values) -> headers.put(name.toLowerCase(Locale.ROOT), values.get(0)));
             exchange.getRequestBody().readAllBytes();
+            exchange.getResponseHeaders().add("ETag", "\"tag\"");
             exchange.sendResponseHeaders(200, -1);
             exchange.close();
         });
