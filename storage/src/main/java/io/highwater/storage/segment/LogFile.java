@@ -17,6 +17,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A segment's file of batches: written through the channel, read through a mapping that is longer than the data. Hot.
@@ -34,6 +36,8 @@ import org.jspecify.annotations.Nullable;
  * log at the zeros. Highwater keeps the later segments.
  */
 final class LogFile implements Closeable {
+    private static final Logger log = LoggerFactory.getLogger(LogFile.class);
+
     /** Size of the first mapping of a growing file; each following one is four times as long as needed. */
     private static final int SMALLEST_MAPPING = 16 << 20;
 
@@ -83,6 +87,15 @@ final class LogFile implements Closeable {
 
     /** How often the file was truncated. Guarded by this, for writing. */
     private volatile int truncations;
+
+    /** Whether it was changed since the last sync began. */
+    private volatile boolean isUnsynced;
+
+    /** Held by {@link #syncBeforeClose}, which takes away the system's only report of a failure. */
+    private final Object syncingBeforeClose = new Object();
+
+    /** Guarded by {@link #syncingBeforeClose}. */
+    private @Nullable IOException failureBeforeClose;
 
     /** No mapping is longer than this, unless the file is. Guarded by this. */
     private int largestSize;
@@ -339,8 +352,34 @@ final class LogFile implements Closeable {
         }
     }
 
-    /** Writes the data to the disk and waits for it. */
+    /** Writes the data to the disk and waits for it. Also fails if a {@link #syncBeforeClose} has. */
     void force() throws IOException {
+        sync();
+        synchronized (syncingBeforeClose) {
+            if (failureBeforeClose != null) {
+                throw FileRules.syncFailed(failureBeforeClose);
+            }
+        }
+    }
+
+    boolean isUnsynced() {
+        return isUnsynced;
+    }
+
+    /** Linux forgets a failed write when it evicts the inode of a closed file. So this keeps it for {@link #force}. */
+    void syncBeforeClose() {
+        synchronized (syncingBeforeClose) {
+            try {
+                sync();
+            } catch (IOException e) {
+                failureBeforeClose = e;
+                log.error("Cannot sync {}; the next flush of its log fails: {}", path(), e.toString());
+            }
+        }
+    }
+
+    private void sync() throws IOException {
+        isUnsynced = false;
         FileRules.sync(channel(), true);
     }
 
@@ -439,6 +478,7 @@ final class LogFile implements Closeable {
     /** Returns how many bytes were written. */
     private int write(ByteBuffer data, long position) throws IOException {
         int written = channel().write(data, position);
+        isUnsynced = true;
         MappedRegion current = region;
         if (MappedRegion.IS_COPY && current != null) {
             ByteBuffer bytes = data.slice(data.position() - written, written);

@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
  * closed. One that is being read or written is never closed, so each such user may exceed the limit by one. A
  * segment with a transaction index counts twice, because it keeps two files open. Any thread.
  *
- * <p>A file may be closed before it is flushed. Linux reports a failed write to the later {@code fsync} only while it
- * still caches the inode.
+ * <p>Batches are synced before their file is closed, because Linux reports a failed write only while it caches the
+ * inode. Indexes are not: they are checked, and can be rebuilt.
  */
 public final class OpenSegments {
-    /** How many segments are looked at to make room. In the first half, those that were used lately are spared. */
+    /** How many are looked at to make room. The first half spares those that were used lately, or need a sync. */
     private static final int MAX_CANDIDATES = 64;
 
     private final int max;
@@ -68,27 +68,33 @@ public final class OpenSegments {
 
     /** Closes the segments that have not been used since the last call. May wait for the disk. */
     public void closeIdle() {
-        all().forEach(SegmentHandles::closeIfIdle);
+        all().stream().filter(SegmentHandles::takeIdle).forEach(SegmentHandles::syncAndCloseIfUnused);
     }
 
     /** Closes all segments that are not in use now. May wait for the disk. */
     public void closeUnused() {
-        all().forEach(SegmentHandles::closeIfUnused);
+        all().forEach(SegmentHandles::syncAndCloseIfUnused);
     }
 
-    /** Returns whether one more can be opened. May wait for the disk. */
-    boolean makeRoom() {
+    /** Returns whether one more can be opened. May wait for its disk, but syncs nothing on another, which may hang. */
+    boolean makeRoom(SegmentHandles wanted) {
         for (int i = 0; i < MAX_CANDIDATES; i++) {
             SegmentHandles candidate = nextIfFull();
             if (candidate == null) {
                 return true;
             }
-            boolean isSpared = candidate.takeSecondChance() && i < MAX_CANDIDATES / 2;
-            if (!isSpared && candidate.closeIfUnused()) {
+            boolean isSpared = (candidate.takeSecondChance() || candidate.isUnsynced()) && i < MAX_CANDIDATES / 2;
+            if (!isSpared && close(candidate, wanted)) {
                 evictions.increment();
             }
         }
         return !isFull();
+    }
+
+    private static boolean close(SegmentHandles candidate, SegmentHandles wanted) {
+        return candidate.isUnsynced() && candidate.isInLogDirectoryOf(wanted)
+                ? candidate.syncAndCloseIfUnused()
+                : candidate.closeIfUnused();
     }
 
     /** May be called again, when the segment has got a transaction index. */

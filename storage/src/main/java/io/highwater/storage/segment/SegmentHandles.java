@@ -2,6 +2,7 @@ package io.highwater.storage.segment;
 
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -101,12 +102,12 @@ final class SegmentHandles {
 
     /** Whether a pin would keep the limit of open segments. */
     boolean hasRoom() {
-        return open || cache.makeRoom();
+        return open || cache.makeRoom(this);
     }
 
     void pin() {
         if (!open) {
-            cache.makeRoom();
+            cache.makeRoom(this);
         }
         synchronized (this) {
             pins++;
@@ -177,15 +178,44 @@ final class SegmentHandles {
         return had;
     }
 
-    synchronized void closeIfIdle() {
-        if (idle) {
-            closeIfUnused();
-        }
+    /** Whether it was not used since the last call. */
+    synchronized boolean takeIdle() {
+        boolean was = idle;
         idle = true;
+        return was;
     }
 
+    boolean isUnsynced() {
+        return logFile.isUnsynced();
+    }
+
+    boolean isInLogDirectoryOf(SegmentHandles other) {
+        return logDirectory().equals(other.logDirectory());
+    }
+
+    private Path logDirectory() {
+        return logFile.path().resolve("../..").normalize();
+    }
+
+    /** As {@link #closeIfUnused}, after a sync if that is needed. Those who use it meanwhile do not wait. */
+    boolean syncAndCloseIfUnused() {
+        if (logFile.isUnsynced() && pinIfUnused()) {
+            try {
+                logFile.syncBeforeClose();
+            } finally {
+                unpin();
+            }
+        }
+        return closeIfUnused();
+    }
+
+    private synchronized boolean pinIfUnused() {
+        return pins == 0 && pinIfOpen();
+    }
+
+    /** Leaves a segment open that needs a sync. */
     synchronized boolean closeIfUnused() {
-        if (!open || pins > 0 || logFile.hasZeros()) {
+        if (!open || pins > 0 || logFile.hasZeros() || logFile.isUnsynced()) {
             return false;
         }
         open = false;
