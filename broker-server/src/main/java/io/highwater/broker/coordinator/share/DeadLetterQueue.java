@@ -11,27 +11,36 @@ import io.highwater.controlplane.TopicView;
 import io.highwater.controlplane.access.ErrorAnswers;
 import io.highwater.coordination.delivery.DeadLetters;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes rejected and too often delivered records to the dead-letter topics of their groups, at least once. If a topic
- * cannot be used, they are archived without it, as in Kafka, with a warning, a metric and a finding of {@code why}.
- * Any thread.
+ * Writes rejected and too often delivered records to the dead-letter topics of their groups, at least once. They wait
+ * without a limit for a topic that is unavailable, and count as records in flight meanwhile. If the settings rule the
+ * topic out, they are archived without it, as in Kafka, with a warning, a metric and a finding of {@code why}. Any thread.
  */
 public final class DeadLetterQueue {
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetterQueue.class);
 
-    /** Long enough for an election. Meanwhile the letters count as records in flight. */
-    private static final long MAX_RETRY_MS = 60_000;
+    /** After each such round of failed attempts, a warning names the cause. */
+    private static final long ROUND_MS = 60_000;
+
+    /** The errors by which settings refuse the topic or the letters. */
+    private static final Set<Errors> REFUSALS = Set.of(
+            Errors.INVALID_CONFIG,
+            Errors.INVALID_TOPIC_EXCEPTION,
+            Errors.MESSAGE_TOO_LARGE,
+            Errors.RECORD_LIST_TOO_LARGE,
+            Errors.INVALID_RECORD,
+            Errors.INVALID_TIMESTAMP);
 
     private final Function<String, ShareSettings> settings;
     private final DeadLetterTopics topics;
@@ -45,7 +54,11 @@ public final class DeadLetterQueue {
     private final Turns<String> turns = new Turns<>();
 
     /** What one attempt was about, and how it ended. */
-    private record Attempt(List<DeadLetters> letters, ApiError error) {}
+    private record Attempt(List<DeadLetters> letters, ApiError error) {
+        boolean mustBeRepeated() {
+            return error.isFailure() && !REFUSALS.contains(error.error());
+        }
+    }
 
     public DeadLetterQueue(
             Function<String, ShareSettings> settings,
@@ -59,7 +72,7 @@ public final class DeadLetterQueue {
         this.topics = topics;
         this.producer = producer;
         this.disk = disk;
-        this.retries = new Retries(deadlines, Clock.SYSTEM, MAX_RETRY_MS);
+        this.retries = new Retries(deadlines, Clock.SYSTEM, ROUND_MS);
         this.metrics = metrics;
         this.lost = lost;
     }
@@ -68,20 +81,22 @@ public final class DeadLetterQueue {
      * Writes the first of the letters, as many as fit into a batch. Never fails.
      *
      * @param isWanted false once another leader has to do it
-     * @return those that are written or given up
+     * @return those that are written or given up; the caller comes again with the others
      */
     CompletableFuture<List<DeadLetters>> write(
             String group, Partition source, List<DeadLetters> letters, BooleanSupplier isWanted) {
         return retries.run(
                         () -> attempt(group, source, letters),
-                        attempt -> isWanted.getAsBoolean()
-                                && attempt.error().error().exception() instanceof RetriableException)
+                        attempt -> isWanted.getAsBoolean() && attempt.mustBeRepeated())
                 .thenApply(attempt -> {
                     if (attempt.error().isSuccess()) {
                         metrics.deadLettersWritten(count(attempt.letters()));
-                    } else if (attempt.error().is(Errors.REPLICA_NOT_AVAILABLE)) {
-                        return List.of(); // they wait for the remote store, as their delivery did
-                    } else if (isWanted.getAsBoolean()) {
+                    } else if (!isWanted.getAsBoolean()) {
+                        return List.of();
+                    } else if (attempt.mustBeRepeated()) {
+                        warnOfWait(group, source, attempt);
+                        return List.of();
+                    } else {
                         giveUp(group, source, attempt);
                     }
                     return attempt.letters();
@@ -126,6 +141,17 @@ public final class DeadLetterQueue {
             metrics.deadLettersSent(group, count(batch.covered()), error.isSuccess());
             return new Attempt(batch.covered(), error);
         });
+    }
+
+    private void warnOfWait(String group, Partition source, Attempt attempt) {
+        LOG.warn(
+                "Share group {} keeps records of {} in flight, from offset {} on, until it can write them to its"
+                        + " dead-letter topic \"{}\": {}",
+                group,
+                source.topicPartition(),
+                attempt.letters().get(0).firstOffset(),
+                settings.apply(group).deadLetterTopic(),
+                attempt.error().messageWithFallback());
     }
 
     private void giveUp(String group, Partition source, Attempt attempt) {
