@@ -4,11 +4,11 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.highwater.broker.backup.store.Extent;
 import io.highwater.broker.backup.store.Manifest;
 import io.highwater.broker.backup.store.StoreRetries;
+import io.highwater.broker.backup.store.TopicPatterns;
 import io.highwater.broker.cluster.balance.state.MoveJson;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.apache.kafka.common.internals.Topic;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,15 +60,7 @@ public record BackupStep(
                 new Options(TimeUnit.SECONDS.toMillis(StoreRetries.DEFAULT_WAIT_SECONDS), List.of());
 
         boolean excludes(String topic) {
-            return excludedTopics.stream().anyMatch(pattern -> matches(pattern, topic));
-        }
-
-        /** The cut needs the internal topics. */
-        static boolean matches(String pattern, String topic) {
-            return !Topic.isInternal(topic)
-                    && (pattern.endsWith("*")
-                            ? topic.regionMatches(0, pattern, 0, pattern.length() - 1)
-                            : topic.equals(pattern));
+            return TopicPatterns.anyMatches(excludedTopics, topic);
         }
     }
 

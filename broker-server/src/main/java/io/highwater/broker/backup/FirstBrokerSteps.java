@@ -13,6 +13,7 @@ import io.highwater.broker.backup.store.LogIndex;
 import io.highwater.broker.backup.store.Manifest;
 import io.highwater.broker.backup.store.ObjectNames;
 import io.highwater.broker.backup.store.ProtectiveSettings;
+import io.highwater.broker.backup.store.TopicPatterns;
 import io.highwater.broker.backup.store.UnfinishedTopics;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.time.Clock;
@@ -53,8 +54,7 @@ record FirstBrokerSteps(BackupServices services, BackupStore store, List<Integer
                 ? new BackupId(now, histories.freeTag(services.clusterId()))
                 : new BackupId(Math.max(now, newest.epochSecond() + 1), newest.tag());
         List<String> idle = options.excludedTopics().stream()
-                .filter(pattern ->
-                        image.topicNames().stream().noneMatch(name -> BackupStep.Options.matches(pattern, name)))
+                .filter(pattern -> image.topicNames().stream().noneMatch(name -> TopicPatterns.matches(pattern, name)))
                 .toList();
         List<String> warnings = idle.isEmpty()
                 ? List.of()

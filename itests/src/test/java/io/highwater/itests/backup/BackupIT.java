@@ -150,6 +150,37 @@ class BackupIT extends WithBackupStore {
     }
 
     @Test
+    void theLastBackupOfAnExcludedTopicDoesNotExpire() throws Exception {
+        try (HighwaterTestCluster cluster =
+                cluster(1).config("highwater.backup.keep", "1").topic("logs", 1).start()) {
+            String servers = cluster.bootstrapServers();
+            fill(cluster, "logs", 30);
+            backUp(cluster);
+            fill(cluster, "logs", 3);
+            JsonObject withLogs = backUp(cluster);
+            Map<TopicPartition, List<String>> logs = seen(cluster, "logs");
+            BackupCommands.backUp(servers, "--exclude-topics", "logs");
+            fill(cluster, "orders", 3);
+            String withOrders = BackupCommands.backUp(servers, "--exclude-topics", "lo*");
+            BackupCommands.backUp(servers, "--exclude-topics", "logs,orders");
+
+            CommandRun last = tryBackup(servers, "--exclude-topics", "l*,o*");
+            commands().expire(1);
+
+            assertThat(last.err()).contains(withOrders + " is the last one with orders");
+            assertThat(commands().ids())
+                    .containsExactly(
+                            withLogs.getString("id"), withOrders, resultOf(last).getString("id"));
+            commands().ids().forEach(commands()::verify);
+            assertRestored(withLogs, logs);
+
+            String whole = backUp(cluster).getString("id");
+            assertThat(commands().ids()).containsExactly(whole);
+            assertThat(files()).allMatch(file -> file.getFileName().toString().startsWith(whole));
+        }
+    }
+
+    @Test
     void aDirectoryThatIsNoLongerMountedIsNotMadeAnew() throws Exception {
         try (HighwaterTestCluster cluster = cluster(1).start()) {
             backUp(cluster);

@@ -2,6 +2,7 @@ package io.highwater.broker.backup.store;
 
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +23,7 @@ public final class BackupExpiry {
 
     private BackupExpiry() {}
 
-    /** What was deleted, or would be. A warning names a backup that stays because it is in use. */
+    /** What was deleted, or would be. A warning names a backup that stays beyond the count. */
     public record Result(List<String> expired, int deletedObjects, List<String> warnings) {}
 
     /** Gets a line before each deletion. */
@@ -32,20 +33,28 @@ public final class BackupExpiry {
         void accept(String line) throws IOException;
     }
 
-    /** Keeps the newest backups, at least one. Deletes nothing unless it can read the first and the last of these. */
+    /**
+     * Keeps the newest backups, at least one, and the {@link LastBackups} of excluded topics. Deletes nothing unless it
+     * can read the latter, and the first and the last of the former.
+     */
     public static Result run(BackupStore store, BackupHistory history, int keep, boolean isDryRun, Progress progress)
             throws IOException {
         List<BackupId> all = history.backups();
         Map<BackupId, String> leases = BackupLease.held(store);
         int surplus = Math.max(0, all.size() - Math.max(1, keep));
-        List<BackupId> expired = all.stream()
+        List<BackupId> old = all.stream()
                 .limit(surplus)
                 .takeWhile(id -> !leases.containsKey(id))
                 .toList();
-        BackupId firstKept = all.get(expired.size());
+        BackupId firstKept = all.get(old.size());
+        Map<BackupId, String> last = LastBackups.among(store, all, old.size());
+        List<BackupId> expired =
+                old.stream().filter(id -> !last.containsKey(id)).toList();
+        List<BackupId> staying = new ArrayList<>(last.keySet());
+        staying.addAll(List.of(firstKept, history.newest()));
         Predicate<BackupId> isOlder =
                 id -> id.compareTo(firstKept) < 0 && follows(id, firstKept.tag(), history.before());
-        ObjectNames unused = unused(store, firstKept.tag(), isOlder, List.of(firstKept, history.newest()));
+        ObjectNames unused = unused(store, firstKept.tag(), isOlder, staying);
         if (!isDryRun) {
             for (BackupId id : expired) {
                 progress.accept("deleting " + id);
@@ -54,12 +63,11 @@ public final class BackupExpiry {
             BackupLease.deleteAll(store, isOlder);
             delete(store, unused, progress);
         }
-        return new Result(
-                expired.stream().map(BackupId::toString).toList(),
-                unused.size(),
-                expired.size() < surplus
-                        ? List.of(inUse(firstKept, leases) + "; it stays, with all later ones")
-                        : List.of());
+        List<String> warnings = new ArrayList<>(last.values());
+        if (old.size() < surplus) {
+            warnings.add(inUse(firstKept, leases) + "; it stays, with all later ones");
+        }
+        return new Result(expired.stream().map(BackupId::toString).toList(), unused.size(), warnings);
     }
 
     /**
@@ -114,7 +122,10 @@ public final class BackupExpiry {
             Manifest kept = store.manifest(id);
             var unusedIdentity =
                     store.readIdentity(kept.metadata(), kept.catalog()); // without it, its history is a guess
+            unused.set(kept.metadata().object(), false);
+            unused.set(kept.catalog().object(), false);
             for (Extent index : kept.indexes()) {
+                unused.set(index.object(), false);
                 store.readIndex(
                         index,
                         log -> log.pieces()
