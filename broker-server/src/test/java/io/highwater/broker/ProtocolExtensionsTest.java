@@ -6,6 +6,7 @@ import io.highwater.broker.backup.BackupStep;
 import io.highwater.broker.cluster.balance.BalanceCommand;
 import io.highwater.broker.cluster.balance.plan.BalanceRequests.Drain;
 import io.highwater.broker.cluster.balance.state.StoredMoves;
+import io.highwater.broker.coordinator.txn.MarkerTimeField;
 import io.highwater.broker.coordinator.txn.OpenTransactionsQuery;
 import io.highwater.broker.coordinator.txn.OutcomeQuery;
 import io.highwater.broker.inspection.BrokerCondition;
@@ -34,6 +35,7 @@ import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDi
 import org.apache.kafka.common.message.DescribeTransactionsResponseData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
+import org.apache.kafka.common.message.WriteTxnMarkersRequestData.WritableTxnMarker;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.apache.kafka.common.requests.TransactionResult;
 import org.junit.jupiter.api.Test;
@@ -62,6 +64,17 @@ class ProtocolExtensionsTest {
     @Test
     void storedTransactionsKeepTheirTags() throws IOException {
         assertThat(tagsInTheCode()).contains("Renewals 10000", "DoubtedIds 10001", "DoubtedIds 10002");
+    }
+
+    @Test
+    void theTimeOfAMarkerKeepsItsBytes() {
+        WritableTxnMarker marker = new WritableTxnMarker();
+        assertThat(MarkerTimeField.read(marker)).isEqualTo(MarkerTimeField.NONE);
+
+        marker.unknownTaggedFields().add(field(10_007, "0000000000000107"));
+
+        assertThat(MarkerTimeField.read(marker)).isEqualTo(263);
+        assertThat(marker.unknownTaggedFields()).containsExactly(MarkerTimeField.write(263));
     }
 
     @Test

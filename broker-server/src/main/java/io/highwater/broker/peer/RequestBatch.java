@@ -1,5 +1,6 @@
 package io.highwater.broker.peer;
 
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -22,7 +23,9 @@ final class RequestBatch {
     private final Set<Object> transactions;
 
     RequestBatch(ApiMessage first) {
-        this.body = (ApiMessage) first.duplicate();
+        this.body = first instanceof WriteTxnMarkersRequestData markers
+                ? new WriteTxnMarkersRequestData().setMarkers(new ArrayList<>(markers.markers())) // with their tags
+                : (ApiMessage) first.duplicate();
         body.unknownTaggedFields().addAll(first.unknownTaggedFields()); // a duplicate lacks them
         this.transactions = new HashSet<>(transactionsOf(first));
     }

@@ -137,13 +137,15 @@ final class MarkerSender {
             TransactionResult result = decided.status() == TransactionStatus.PREPARE_COMMIT
                     ? TransactionResult.COMMIT
                     : TransactionResult.ABORT;
-            var unused = markers.write(new TxnMarkerEntry(
-                            producer.id(),
-                            producer.epoch(),
-                            epoch,
-                            result,
-                            List.copyOf(waiting),
-                            decided.clientVersion()))
+            var unused = markers.write(
+                            new TxnMarkerEntry(
+                                    producer.id(),
+                                    producer.epoch(),
+                                    epoch,
+                                    result,
+                                    List.copyOf(waiting),
+                                    decided.clientVersion()),
+                            decided.updatedAtMs())
                     .whenComplete((errors, failure) -> onAnswer(failure == null ? errors : Map.of()));
         }
 

@@ -19,4 +19,12 @@ public interface TransactionMarkers {
      *     exist any more. If it fails or leaves a partition out, the coordinator tries again
      */
     CompletionStage<Map<TopicPartition, Errors>> write(TxnMarkerEntry marker);
+
+    /**
+     * The same, and all markers of the transaction get one timestamp where the partitions keep any. A restore up to a
+     * time then takes the transaction in all partitions or in none.
+     */
+    default CompletionStage<Map<TopicPartition, Errors>> write(TxnMarkerEntry marker, long decidedAtMs) {
+        return write(marker);
+    }
 }

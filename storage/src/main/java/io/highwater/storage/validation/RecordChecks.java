@@ -95,7 +95,8 @@ final class RecordChecks {
     private void check(int index, boolean hasKey, long timestamp) {
         if (!hasKey && settings.compaction().compact()) {
             bad(index, "a compacted topic refuses records without a key");
-        } else if (!logAppendTimeTopic && timestamp != RecordBatch.NO_TIMESTAMP) {
+        } else if (!logAppendTimeTopic && timestamp != RecordBatch.NO_TIMESTAMP && !batch.isControlBatch()) {
+            // A marker has the time of its transaction's end, and must be written however late it comes.
             long ageMs = nowMs - timestamp;
             if (ageMs > settings.messages().timestampBeforeMaxMs()
                     || -ageMs > settings.messages().timestampAfterMaxMs()) {

@@ -2,6 +2,7 @@ package io.highwater.broker.api.txn;
 
 import io.highwater.broker.api.ApiHandler;
 import io.highwater.broker.api.ApiRequest;
+import io.highwater.broker.coordinator.txn.MarkerTimeField;
 import io.highwater.broker.coordinator.txn.MarkerWriter;
 import io.vertx.core.Future;
 import java.util.ArrayList;
@@ -42,11 +43,16 @@ final class WriteTxnMarkersHandler implements ApiHandler<WriteTxnMarkersRequestD
         request.whenAbandoned().accept(() -> isAbandoned.set(true));
         Map<Ending, Set<TopicPartition>> named = new HashMap<>();
         List<Future<Map<TopicPartition, Errors>>> written = new ArrayList<>();
-        for (TxnMarkerEntry marker : markers) {
+        for (int i = 0; i < markers.size(); i++) {
+            TxnMarkerEntry marker = markers.get(i);
+            long timeMs = MarkerTimeField.read(body.markers().get(i));
             Set<TopicPartition> earlier = named.computeIfAbsent(Ending.of(marker), first -> new HashSet<>());
             List<TopicPartition> partitions =
                     marker.partitions().stream().filter(earlier::add).toList();
-            written.add(isAbandoned.get() ? refusal(partitions, Errors.REQUEST_TIMED_OUT) : write(marker, partitions));
+            written.add(
+                    isAbandoned.get()
+                            ? refusal(partitions, Errors.REQUEST_TIMED_OUT)
+                            : write(marker, partitions, timeMs));
         }
         return Future.all(written).map(all -> {
             Map<Long, Map<TopicPartition, Errors>> errors = new HashMap<>();
@@ -58,17 +64,20 @@ final class WriteTxnMarkersHandler implements ApiHandler<WriteTxnMarkersRequestD
         });
     }
 
-    private Future<Map<TopicPartition, Errors>> write(TxnMarkerEntry marker, List<TopicPartition> partitions) {
+    private Future<Map<TopicPartition, Errors>> write(
+            TxnMarkerEntry marker, List<TopicPartition> partitions, long timeMs) {
         if (marker.producerId() < 0 || marker.producerEpoch() < 0) {
             return refusal(partitions, Errors.INVALID_REQUEST);
         }
-        return writer.write(new TxnMarkerEntry(
-                marker.producerId(),
-                marker.producerEpoch(),
-                marker.coordinatorEpoch(),
-                marker.transactionResult(),
-                partitions,
-                marker.transactionVersion()));
+        return writer.write(
+                new TxnMarkerEntry(
+                        marker.producerId(),
+                        marker.producerEpoch(),
+                        marker.coordinatorEpoch(),
+                        marker.transactionResult(),
+                        partitions,
+                        marker.transactionVersion()),
+                timeMs);
     }
 
     private static Future<Map<TopicPartition, Errors>> refusal(List<TopicPartition> partitions, Errors error) {

@@ -5,12 +5,15 @@ import io.highwater.broker.backup.store.LogIndex;
 import io.highwater.broker.backup.store.LostRange;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -19,10 +22,12 @@ import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.apache.kafka.common.utils.internals.CloseableIterator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The committed records of one log in a backup. The outcome of a transaction stands behind its records, so {@link
- * #check} reads the log first, and keeps one bit for each transaction. For one thread at a time.
+ * #check} reads the log first, and keeps one bit for each transaction. With a time limit, it also keeps an entry for
+ * each producer that commits after that time. For one thread at a time.
  */
 final class CommittedRecords {
     private static final int NO_TRANSACTION = -1;
@@ -34,8 +39,23 @@ final class CommittedRecords {
     /** By the number of each transaction, in the order in which they begin. */
     private final BitSet committed = new BitSet();
 
+    /** The first transaction of each producer that is committed too late in this log. */
+    private final List<Late> late = new ArrayList<>();
+
+    /** The numbers of those that come back all the same. */
+    private final List<Integer> joined = new ArrayList<>();
+
     private int largestRecordBytes;
     private long count;
+
+    private record Late(TransactionPart part, int transaction, long records) {}
+
+    /** What is known of a transaction before its marker. */
+    private record Open(long records, short epoch, long newestRecordMs) {
+        Open plus(Open next) {
+            return new Open(records + next.records, next.epoch, Math.max(newestRecordMs, next.newestRecordMs));
+        }
+    }
 
     interface PieceReader {
         /** The checked bytes, valid until the next call. */
@@ -61,20 +81,73 @@ final class CommittedRecords {
      * Finds the committed transactions and the largest record, and counts the records. Fails if a piece is corrupt, and
      * not known to be lost.
      */
-    void check(PieceReader store) throws IOException, InterruptedException {
-        Map<Integer, Long> undecided = new HashMap<>();
+    void check(PieceReader store, SplitTransactions split) throws IOException, InterruptedException {
+        Map<Integer, Open> undecided = new HashMap<>();
+        Map<Long, Long> previousMarkerMs = new HashMap<>();
         try (BufferSupplier buffers = BufferSupplier.create()) {
             walk(store, (batch, transaction) -> {
-                if (!batch.isControlBatch()) {
-                    undecided.merge(transaction, measure(batch, transaction, buffers), Long::sum);
-                } else if (transaction != NO_TRANSACTION) {
-                    committed.set(transaction, batch.maxTimestamp() <= untilMs && commits(batch));
-                    long records = Objects.requireNonNullElse(undecided.remove(transaction), 0L);
-                    count += committed.get(transaction) ? records : 0;
+                if (batch.isControlBatch()) {
+                    Long previousMs = untilMs == Long.MAX_VALUE
+                            ? null
+                            : previousMarkerMs.put(batch.producerId(), batch.maxTimestamp());
+                    Open open = undecided.remove(transaction);
+                    if (commits(batch)) {
+                        onCommit(partOf(batch, open, previousMs), transaction, open == null ? 0 : open.records, split);
+                    }
+                } else if (transaction == NO_TRANSACTION) {
+                    count += measure(batch, transaction, buffers);
+                } else {
+                    long records = measure(batch, transaction, buffers);
+                    undecided.merge(
+                            transaction, new Open(records, batch.producerEpoch(), batch.maxTimestamp()), Open::plus);
                 }
             });
         }
-        count += undecided.getOrDefault(NO_TRANSACTION, 0L);
+    }
+
+    private static TransactionPart partOf(RecordBatch marker, @Nullable Open open, @Nullable Long previousMarkerMs) {
+        return new TransactionPart(
+                marker.producerId(),
+                marker.producerEpoch(),
+                open != null && open.epoch < marker.producerEpoch(),
+                marker.maxTimestamp(),
+                open == null ? TransactionPart.NEVER : open.newestRecordMs,
+                Objects.requireNonNullElse(previousMarkerMs, TransactionPart.NEVER));
+    }
+
+    private void onCommit(TransactionPart part, int transaction, long records, SplitTransactions split) {
+        boolean isInTime = part.markerMs() <= untilMs;
+        if (isInTime && untilMs != Long.MAX_VALUE) {
+            split.onCommittedInTime(part);
+        }
+        if (transaction != NO_TRANSACTION && isInTime) {
+            committed.set(transaction);
+            count += records;
+        } else if (transaction != NO_TRANSACTION && part.previousMarkerMs() <= untilMs) {
+            late.add(new Late(part, transaction, records));
+        }
+    }
+
+    /** For {@link SplitTransactions#among}. After {@link #check}. */
+    Stream<TransactionPart> lateParts() {
+        return late.stream().map(Late::part);
+    }
+
+    /** Those of the {@link #lateParts} that are among these come back too. */
+    void join(Set<TransactionPart> parts) {
+        for (Late each : late) {
+            if (parts.contains(each.part)) {
+                committed.set(each.transaction);
+                count += each.records;
+                joined.add(each.transaction);
+            }
+        }
+        late.clear();
+    }
+
+    /** The numbers of the transactions that {@link #join} has added. */
+    List<Integer> joined() {
+        return joined;
     }
 
     /** Returns how many records of the batch come back, if its transaction is committed. */

@@ -16,9 +16,10 @@ final class RestoreProducer {
     private RestoreProducer() {}
 
     /** A hash of all that decides which records a partition gets. */
-    static long idOf(String backupId, String topicId, long untilMs, List<LostRange> skipped) {
+    static long idOf(String backupId, String topicId, long untilMs, List<LostRange> skipped, List<Integer> joined) {
         String choice = backupId + " " + topicId + " " + untilMs + " "
-                + skipped.stream().map(range -> range.from() + "-" + range.to()).toList();
+                + skipped.stream().map(range -> range.from() + "-" + range.to()).toList()
+                + (joined.isEmpty() ? "" : " " + joined);
         UUID hash = UUID.nameUUIDFromBytes(choice.getBytes(StandardCharsets.UTF_8));
         return FIRST_ID | (hash.getLeastSignificantBits() & (FIRST_ID - 1));
     }

@@ -7,6 +7,7 @@ import io.highwater.broker.backup.store.LogIndex;
 import io.highwater.broker.backup.store.LostRange;
 import io.highwater.coordination.history.Phrases;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -24,6 +25,7 @@ final class StoredLogs {
     private final Map<String, Map<Integer, CommittedRecords>> logs = new HashMap<>();
 
     private final List<LostRange> lost;
+    private final SplitTransactions split = new SplitTransactions();
 
     /** Reads the indexes, without those that are to be skipped. */
     StoredLogs(
@@ -67,7 +69,19 @@ final class StoredLogs {
         workers.forEach(
                 logsOf(topic),
                 size -> topic + ": " + size + " of " + all + " checked",
-                (records, worker) -> records.check(worker.store()));
+                (records, worker) -> records.check(worker.store(), split));
+    }
+
+    /** Reads all topics of the request. A transaction then comes back in all of their partitions, or in none. */
+    void checkTopics(RestoreWorkers workers) throws IOException, InterruptedException {
+        List<CommittedRecords> all = new ArrayList<>();
+        for (String topic : request.topics()) {
+            check(topic, workers);
+            all.addAll(logsOf(topic));
+        }
+        Set<TransactionPart> parts =
+                split.among(all.stream().flatMap(CommittedRecords::lateParts).toList());
+        all.forEach(records -> records.join(parts));
     }
 
     /** A partition that no index has is empty: it was created during the cut, or its index is lost. */
@@ -80,7 +94,8 @@ final class StoredLogs {
 
     long producerIdOf(TopicPartition partition) {
         CommittedRecords records = of(partition);
-        return RestoreProducer.idOf(backup.manifest().id(), records.log().topicId(), request.untilMs(), records.lost());
+        return RestoreProducer.idOf(
+                backup.manifest().id(), records.log().topicId(), request.untilMs(), records.lost(), records.joined());
     }
 
     boolean isProducerOf(TopicPartition partition, long producerId) {

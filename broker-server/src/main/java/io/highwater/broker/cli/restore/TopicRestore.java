@@ -80,10 +80,10 @@ public final class TopicRestore implements AutoCloseable {
         groups.checkAllAreStopped();
         StoredLogs logs = new StoredLogs(store, backup, request, groups.logsIn(backup), findCorruption(backup));
         readGroups(backup, plans, logs);
+        logs.checkTopics(workers);
         long presentCount = 0;
         for (int i = 0; i < plans.size(); i++) {
             TopicPlan early = plans.get(i);
-            logs.check(early.source().name(), workers);
             TopicPlan plan = early.withLargestRecord(
                     logs.largestRecordBytes(early.source().name()));
             if (!plan.neededForWrites().equals(early.neededForWrites())) {

@@ -38,6 +38,11 @@ public final class MarkerRouter implements TransactionMarkers {
 
     @Override
     public CompletionStage<Map<TopicPartition, Errors>> write(TxnMarkerEntry marker) {
+        return write(marker, MarkerTimeField.NONE);
+    }
+
+    @Override
+    public CompletionStage<Map<TopicPartition, Errors>> write(TxnMarkerEntry marker, long decidedAtMs) {
         Map<TopicPartition, Errors> errors = new HashMap<>();
         Map<Integer, List<TopicPartition>> byLeader = new HashMap<>();
         ClusterImage now = image.get();
@@ -52,7 +57,7 @@ public final class MarkerRouter implements TransactionMarkers {
             }
         }
         List<Future<Map<TopicPartition, Errors>>> written = new ArrayList<>();
-        byLeader.forEach((leader, partitions) -> written.add(write(leader, only(marker, partitions))));
+        byLeader.forEach((leader, partitions) -> written.add(write(leader, only(marker, partitions), decidedAtMs)));
         return Future.join(written)
                 .transform(done -> {
                     written.stream().filter(Future::succeeded).forEach(each -> errors.putAll(each.result()));
@@ -61,11 +66,12 @@ public final class MarkerRouter implements TransactionMarkers {
                 .toCompletionStage();
     }
 
-    private Future<Map<TopicPartition, Errors>> write(int leader, TxnMarkerEntry marker) {
+    private Future<Map<TopicPartition, Errors>> write(int leader, TxnMarkerEntry marker, long timeMs) {
         if (leader == nodeId) {
-            return here.write(marker);
+            return here.write(marker, timeMs);
         }
         WriteTxnMarkersRequest request = new WriteTxnMarkersRequest.Builder(List.of(marker)).build(VERSION);
+        request.data().markers().get(0).unknownTaggedFields().add(MarkerTimeField.write(timeMs));
         return brokers.send(leader, PeerRequest.of(request.data(), WriteTxnMarkersResponseData.class))
                 .map(response -> errorsOf(marker.producerId(), response));
     }

@@ -3,6 +3,7 @@ package io.highwater.broker.coordinator.txn;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.replicas.PartitionLookup;
 import io.highwater.broker.replicas.Partitions;
+import io.highwater.broker.time.Clock;
 import io.highwater.coordination.group.GroupCoordination;
 import io.highwater.storage.producer.ActiveProducer;
 import io.vertx.core.Future;
@@ -54,14 +55,16 @@ public final class MarkerWriter {
     /**
      * Writes to the partitions that the marker names. Completes when all have it, or cannot have it; never fails.
      *
+     * @param timeMs of the markers, or {@link MarkerTimeField#NONE}
      * @return the error of each partition
      */
-    public Future<Map<TopicPartition, Errors>> write(TxnMarkerEntry marker) {
+    public Future<Map<TopicPartition, Errors>> write(TxnMarkerEntry marker, long timeMs) {
         List<Future<Errors>> written = new ArrayList<>();
         for (TopicPartition partition : marker.partitions()) {
             // The records of a transaction have its marker's epoch, or the one before. Older ones belong to another.
             written.add(endOlder(partition, marker.producerId(), marker.producerEpoch() - 1)
-                    .compose(error -> error == Errors.NONE ? write(partition, marker) : Future.succeededFuture(error)));
+                    .compose(error ->
+                            error == Errors.NONE ? write(partition, marker, timeMs) : Future.succeededFuture(error)));
         }
         return Future.all(written).map(all -> {
             Map<TopicPartition, Errors> errors = new HashMap<>();
@@ -111,7 +114,7 @@ public final class MarkerWriter {
         TxnMarkerEntry marker = new TxnMarkerEntry(
                 open.producerId(), markerEpoch, Math.max(0, open.coordinatorEpoch()), outcome, List.of(name), (short)
                         0);
-        return write(name, marker).onSuccess(error -> {
+        return write(name, marker, MarkerTimeField.NONE).onSuccess(error -> {
             if (error == Errors.NONE) {
                 LOG.warn(
                         "[{}] The transaction of producer {} from offset {} is {}, because {}. A power loss can"
@@ -125,13 +128,13 @@ public final class MarkerWriter {
         });
     }
 
-    private Future<Errors> write(TopicPartition name, TxnMarkerEntry marker) {
+    private Future<Errors> write(TopicPartition name, TxnMarkerEntry marker, long timeMs) {
         return name.topic().equals(Topic.GROUP_METADATA_TOPIC_NAME)
                 ? writeOffsets(name, marker)
-                : writeRecords(name, marker);
+                : writeRecords(name, marker, timeMs);
     }
 
-    private Future<Errors> writeRecords(TopicPartition name, TxnMarkerEntry marker) {
+    private Future<Errors> writeRecords(TopicPartition name, TxnMarkerEntry marker, long timeMs) {
         PartitionLookup lookup = partitions.lookup(name.topic(), name.partition());
         Partition partition = lookup.partition();
         if (partition == null) {
@@ -141,6 +144,7 @@ public final class MarkerWriter {
                 ? ControlRecordType.COMMIT
                 : ControlRecordType.ABORT;
         MemoryRecords record = MemoryRecords.withEndTransactionMarker(
+                timeMs == MarkerTimeField.NONE ? Clock.SYSTEM.wallMs() : timeMs,
                 marker.producerId(),
                 marker.producerEpoch(),
                 new EndTransactionMarker(outcome, marker.coordinatorEpoch()));

@@ -77,7 +77,7 @@ class CommittedRecordsTest {
         CommittedRecords records =
                 new CommittedRecords(new LogIndex.Log("", 0, start, batches.size(), 0, pieces), lost, untilMs);
         List<Integer> offsets = new ArrayList<>();
-        records.check(store);
+        records.check(store, new SplitTransactions());
         records.forEach(store, (record, codec) -> offsets.add((int) record.offset()));
         assertThat(records.count()).isEqualTo(offsets.size());
         return offsets;

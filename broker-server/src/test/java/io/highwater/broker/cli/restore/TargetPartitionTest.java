@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class TargetPartitionTest {
-    private static final long PRODUCER = RestoreProducer.idOf("backup", "topic", 0, List.of());
+    private static final long PRODUCER = RestoreProducer.idOf("backup", "topic", 0, List.of(), List.of());
     private static final int RECORDS = 6;
     private static final int MAX_ATTEMPTS = 30;
 

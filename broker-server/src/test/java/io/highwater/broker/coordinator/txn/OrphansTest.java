@@ -210,7 +210,7 @@ class OrphansTest {
         Runnable attempt = switch (occasion) {
             case "sweep" -> () -> sweeper.look().await();
             case "write" -> () -> verify((short) 6, true, Errors.NONE);
-            default -> () -> markers.write(later).await();
+            default -> () -> markers.write(later, MarkerTimeField.NONE).await();
         };
 
         recorded = Future.failedFuture("loading");
@@ -271,7 +271,7 @@ class OrphansTest {
     private void commit(int epoch, int version) {
         TxnMarkerEntry marker = new TxnMarkerEntry(
                 PRODUCER, (short) epoch, 0, TransactionResult.COMMIT, List.of(ORDERS), (short) version);
-        assertThat(markers.write(marker).await()).containsEntry(ORDERS, Errors.NONE);
+        assertThat(markers.write(marker, MarkerTimeField.NONE).await()).containsEntry(ORDERS, Errors.NONE);
     }
 
     private Errors write(int epoch, int sequence, long guard) {
