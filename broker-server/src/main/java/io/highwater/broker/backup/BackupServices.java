@@ -28,7 +28,7 @@ public record BackupServices(
                 : List.of(Condition.trouble(
                         Cause.RESTORE_UNFINISHED,
                         "its restore",
-                        "restored topics have neither retention nor tiering yet",
+                        "restored topics have no retention, compaction or tiering yet",
                         "When you have checked them, run: highwater restore " + Phrases.cut(backup)
                                 + " --finish -c FILE --bootstrap-server HOST:PORT"));
     }

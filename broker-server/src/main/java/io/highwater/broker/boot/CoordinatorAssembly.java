@@ -24,10 +24,12 @@ import io.highwater.broker.replicas.Partitions;
 import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.ControlPlane;
 import io.highwater.controlplane.TopicView;
+import io.highwater.controlplane.format.RestoredCluster;
 import io.highwater.coordination.group.GroupCoordination;
 import io.highwater.coordination.txn.FencingListener;
 import io.highwater.coordination.txn.TransactionCoordination;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.internals.Topic;
 
 /** Creates a broker's coordinators of groups, share groups and transactions, which keep their state in its partitions. */
@@ -91,6 +93,10 @@ final class CoordinatorAssembly {
             TopicView topic = controlPlane.image().topic(name);
             return topic == null ? null : topic.id();
         });
+        groups.suspendExpiryWhile(() -> controlPlane
+                .image()
+                .config(new ConfigResource(ConfigResource.Type.BROKER, ""))
+                .containsKey(RestoredCluster.UNFINISHED_SETTING));
         coordinators.add(groups);
         steps.done("groups", groups::close);
 

@@ -24,7 +24,9 @@ final class FinishRestoreCommand extends StoreCommand {
 
     FinishRestoreCommand() {
         super("restore --finish", "[ID]", "end the restore of a running cluster");
-        var unused = flag("--finish", "give the restored topics of a running cluster their retention and tiering back");
+        var unused = flag(
+                "--finish",
+                "give the restored topics of a running cluster their retention, compaction and tiering back");
     }
 
     @Override

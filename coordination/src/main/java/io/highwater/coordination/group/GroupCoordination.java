@@ -22,6 +22,7 @@ import java.util.OptionalInt;
 import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
 import org.apache.kafka.common.TopicPartition;
@@ -113,6 +114,8 @@ public final class GroupCoordination extends Coordinator<GroupCoordinatorService
 
     /** The zero id matches every offset. */
     private volatile Function<String, @Nullable Uuid> topicIds = name -> Uuid.ZERO_UUID;
+
+    private volatile BooleanSupplier isExpirySuspended = () -> false;
 
     /**
      * Starts nothing yet.
@@ -216,6 +219,11 @@ public final class GroupCoordination extends Coordinator<GroupCoordinatorService
         topicIds = currentIds;
     }
 
+    /** From now on, no committed offset and no group expires while the condition holds. */
+    public void suspendExpiryWhile(BooleanSupplier condition) {
+        isExpirySuspended = condition;
+    }
+
     /** Why its groups rebalance. */
     public GroupHistory history() {
         return history;
@@ -263,6 +271,7 @@ public final class GroupCoordination extends Coordinator<GroupCoordinatorService
                 new GroupCoordinatorMetrics(groupCounts, registry()),
                 Plugin.wrapInstance(topicFilter, null, ""),
                 new CurrentOffsets(name -> topicIds.apply(name)),
+                () -> !isExpirySuspended.getAsBoolean(),
                 tombstones -> history.onExpired(tombstones, config.offsetsRetentionMs()));
         GroupCoordinatorService service = new GroupEngine(
                         nodeId, shared, newTimer(), new GroupCoordinatorRuntimeMetrics(registry()))

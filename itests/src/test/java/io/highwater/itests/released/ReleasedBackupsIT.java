@@ -2,6 +2,7 @@ package io.highwater.itests.released;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.broker.backup.store.Suspension;
 import io.highwater.broker.cli.CommandRun;
 import io.highwater.controlplane.format.RestoredCluster;
 import io.highwater.itests.backup.BackupCommands;
@@ -83,6 +84,8 @@ class ReleasedBackupsIT {
 
             assertThat(StoredContent.of(address, true))
                     .filteredOn(line -> !line.contains(RestoredCluster.SUSPENDED_PREFIX))
+                    // From 0.10 on, a restore suspends compaction too.
+                    .filteredOn(line -> !line.contains(".lag.ms " + Suspension.valueOf("min.compaction.lag.ms")))
                     .containsExactlyInAnyOrderElementsOf(
                             Files.readAllLines(release.file(StoredBackups.CONTENT)).stream()
                                     .filter(line -> !line.contains(RestoredCluster.SUSPENDED_PREFIX))

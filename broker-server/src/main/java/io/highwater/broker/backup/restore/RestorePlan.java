@@ -4,6 +4,7 @@ import io.highwater.broker.backup.store.BackupCatalog;
 import io.highwater.broker.backup.store.BackupCatalog.Topic;
 import io.highwater.broker.backup.store.LostRange;
 import io.highwater.broker.backup.store.Manifest;
+import io.highwater.broker.backup.store.Suspension;
 import io.highwater.controlplane.format.RestoredCluster;
 import io.highwater.coordination.history.Phrases;
 import java.nio.charset.StandardCharsets;
@@ -24,9 +25,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Decides what a restored cluster looks like. It depends on no node, so each of them comes to the same result. */
 public final class RestorePlan {
-    /** No limit of retention. */
-    public static final String UNLIMITED = "-1";
-
     /** The original may have had more elections after the backup, and its clients ignore older epochs. */
     private static final int SKIPPED_LEADER_EPOCHS = 1_000;
 
@@ -92,13 +90,17 @@ public final class RestorePlan {
                 SuspendedSettings.of(catalog.fileSettings(), topics).asSettings());
     }
 
-    /** The settings of a topic that are {@link #UNLIMITED} until the restore is finished, or its old records would expire. */
-    public static List<String> suspendedRetention(Topic topic) {
-        boolean onlyCompacts =
-                TopicConfig.CLEANUP_POLICY_COMPACT.equals(topic.settings().get(TopicConfig.CLEANUP_POLICY_CONFIG));
-        return !topic.isInternal() && !onlyCompacts
-                ? List.of(TopicConfig.RETENTION_MS_CONFIG, TopicConfig.RETENTION_BYTES_CONFIG)
-                : List.of();
+    /** The settings of a topic that have their {@link Suspension#valueOf} until the restore is finished. */
+    public static List<String> suspendedSettings(Topic topic) {
+        String policy = topic.settings().get(TopicConfig.CLEANUP_POLICY_CONFIG);
+        List<String> names = new ArrayList<>();
+        if (!TopicConfig.CLEANUP_POLICY_COMPACT.equals(policy)) {
+            names.addAll(Suspension.OF_RETENTION);
+        }
+        if (policy == null || policy.contains(TopicConfig.CLEANUP_POLICY_COMPACT)) {
+            names.addAll(Suspension.OF_COMPACTION);
+        }
+        return topic.isInternal() ? List.of() : names;
     }
 
     /** Those with which a topic comes back. */
@@ -106,7 +108,7 @@ public final class RestorePlan {
         Map<String, String> settings = new HashMap<>(topic.settings());
         settings.keySet().removeAll(NAMING_BROKERS);
         settings.remove(TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG);
-        suspendedRetention(topic).forEach(name -> settings.put(name, UNLIMITED));
+        suspendedSettings(topic).forEach(name -> settings.put(name, Suspension.valueOf(name)));
         return settings;
     }
 

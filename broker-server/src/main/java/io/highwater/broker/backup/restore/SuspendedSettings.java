@@ -26,6 +26,8 @@ public record SuspendedSettings(ProtectiveSettings fileSettings, List<OfTopic> t
             TopicConfig.CLEANUP_POLICY_CONFIG,
             TopicConfig.RETENTION_MS_CONFIG,
             TopicConfig.RETENTION_BYTES_CONFIG,
+            TopicConfig.MIN_COMPACTION_LAG_MS_CONFIG,
+            TopicConfig.MAX_COMPACTION_LAG_MS_CONFIG,
             TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG);
 
     /** Sorted, because all controllers must get the same text. */

@@ -1,6 +1,8 @@
 package io.highwater.broker.backup.store;
 
 import static org.apache.kafka.common.config.TopicConfig.CLEANUP_POLICY_COMPACT;
+import static org.apache.kafka.common.config.TopicConfig.MAX_COMPACTION_LAG_MS_CONFIG;
+import static org.apache.kafka.common.config.TopicConfig.MIN_COMPACTION_LAG_MS_CONFIG;
 import static org.apache.kafka.common.config.TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG;
 import static org.apache.kafka.common.config.TopicConfig.RETENTION_BYTES_CONFIG;
 import static org.apache.kafka.common.config.TopicConfig.RETENTION_MS_CONFIG;
@@ -23,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * so it is a list of throttled replicas, of partitions that cannot exist.
  *
  * @param isWritten whether all records are there, and the restore has tried to move the groups
- * @param suspended the topic's own retention and tiering. It took those that are absent from its brokers
+ * @param suspended the topic's own retention, lags of compaction and tiering. Absent ones were its brokers'
  * @param fileSettings those of the original's brokers that kept its records
  */
 public record TopicRestoreMark(
@@ -49,6 +51,8 @@ public record TopicRestoreMark(
     private static final int TIERED = 5;
     private static final int BROKERS_RETENTION_MS = 6;
     private static final int BROKERS_DELETED_NOTHING = 7;
+    private static final int MIN_COMPACTION_LAG = 8;
+    private static final int MAX_COMPACTION_LAG = 9;
 
     /** From the settings of a topic itself; null if they have no whole mark. */
     public static @Nullable TopicRestoreMark in(Map<String, String> own) {
@@ -71,6 +75,8 @@ public record TopicRestoreMark(
             switch (field) {
                 case RETENTION_MS -> suspended.put(RETENTION_MS_CONFIG, value.toString());
                 case RETENTION_BYTES -> suspended.put(RETENTION_BYTES_CONFIG, value.toString());
+                case MIN_COMPACTION_LAG -> suspended.put(MIN_COMPACTION_LAG_MS_CONFIG, value.toString());
+                case MAX_COMPACTION_LAG -> suspended.put(MAX_COMPACTION_LAG_MS_CONFIG, value.toString());
                 case TIERED -> suspended.put(REMOTE_LOG_STORAGE_ENABLE_CONFIG, "true");
                 case BROKERS_RETENTION_MS -> ofBrokers.put(ProtectiveSettings.RETENTION, value.toString());
                 case BROKERS_DELETED_NOTHING -> ofBrokers.put(ProtectiveSettings.POLICY, CLEANUP_POLICY_COMPACT);
@@ -100,13 +106,16 @@ public record TopicRestoreMark(
                 entries,
                 BROKERS_DELETED_NOTHING,
                 fileSettings.values().containsKey(ProtectiveSettings.POLICY) ? "1" : null);
+        add(entries, MIN_COMPACTION_LAG, suspended.get(MIN_COMPACTION_LAG_MS_CONFIG));
+        add(entries, MAX_COMPACTION_LAG, suspended.get(MAX_COMPACTION_LAG_MS_CONFIG));
         return String.join(",", entries);
     }
 
     /** The settings that are still as the restore has left them, and so get their own values back. */
     public List<String> pending(Map<String, String> own) {
-        List<String> names = new ArrayList<>(List.of(RETENTION_MS_CONFIG, RETENTION_BYTES_CONFIG));
-        names.removeIf(name -> !"-1".equals(own.get(name)) || "-1".equals(suspended.get(name)));
+        List<String> names = new ArrayList<>(Suspension.OF_RETENTION);
+        names.addAll(Suspension.OF_COMPACTION);
+        names.removeIf(name -> !Suspension.isPending(name, own, suspended));
         if (suspended.containsKey(REMOTE_LOG_STORAGE_ENABLE_CONFIG)
                 && !own.containsKey(REMOTE_LOG_STORAGE_ENABLE_CONFIG)) {
             names.add(REMOTE_LOG_STORAGE_ENABLE_CONFIG);

@@ -49,8 +49,8 @@ public final class UnfinishedTopics {
                 .forEachOrdered(each -> sentences.add(incomplete(each.getValue(), each.getKey())));
         if (!suspended.isEmpty()) {
             sentences.add(
-                    "The restore of " + namesOf(suspended) + " is not finished: retention or tiering is still"
-                            + " off. When old records may expire, run: highwater restore --finish --bootstrap-server HOST:PORT");
+                    "The restore of " + namesOf(suspended) + " is not finished: retention, compaction or tiering"
+                            + " is still off. When old records may expire, run: highwater restore --finish --bootstrap-server HOST:PORT");
         }
         return sentences;
     }

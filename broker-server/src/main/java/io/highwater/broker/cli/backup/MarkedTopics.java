@@ -1,7 +1,7 @@
 package io.highwater.broker.cli.backup;
 
-import io.highwater.broker.backup.restore.RestorePlan;
 import io.highwater.broker.backup.store.BackupCatalog.Topic;
+import io.highwater.broker.backup.store.Suspension;
 import io.highwater.broker.backup.store.TopicRestoreMark;
 import io.highwater.broker.backup.store.UnfinishedTopics;
 import io.highwater.coordination.history.Phrases;
@@ -64,8 +64,8 @@ final class MarkedTopics {
             faults.add(incomplete);
         } else if (mark != null) {
             addWritten(name, settings, mark);
-        } else if (RestorePlan.UNLIMITED.equals(own.get(TopicConfig.RETENTION_MS_CONFIG))
-                && RestorePlan.UNLIMITED.equals(own.get(TopicConfig.RETENTION_BYTES_CONFIG))) {
+        } else if (Suspension.UNLIMITED.equals(own.get(TopicConfig.RETENTION_MS_CONFIG))
+                && Suspension.UNLIMITED.equals(own.get(TopicConfig.RETENTION_BYTES_CONFIG))) {
             withoutRetention.add(name);
         }
     }

@@ -4,6 +4,7 @@ import io.highwater.broker.backup.restore.RestorePlan;
 import io.highwater.broker.backup.restore.SuspendedSettings;
 import io.highwater.broker.backup.store.BackupCatalog.Topic;
 import io.highwater.broker.backup.store.ProtectiveSettings;
+import io.highwater.broker.backup.store.Suspension;
 import io.highwater.broker.backup.store.TopicRestoreMark;
 import io.highwater.broker.boot.Reason;
 import io.highwater.controlplane.format.RestoredCluster;
@@ -36,7 +37,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives restored topics their own retention and tiering back, after the restore of a cluster or of topics. It leaves
+ * Gives restored topics their own retention, compaction and tiering back, after either kind of restore. It leaves
  * alone a setting that was changed since the restore, and a topic that was created anew or is not complete. It can be
  * repeated until all is done, and then changes nothing.
  */
@@ -274,15 +275,15 @@ public final class RestoreFinish {
     }
 
     private List<String> retentionOf(Topic topic) {
-        return RestorePlan.suspendedRetention(topic).stream()
-                .filter(name -> RestorePlan.UNLIMITED.equals(ownValue(topic, name))
-                        && !RestorePlan.UNLIMITED.equals(topic.settings().get(name)))
+        return RestorePlan.suspendedSettings(topic).stream()
+                .filter(name -> Suspension.isPending(name, ownSettings(topic), topic.settings()))
                 .toList();
     }
 
     private List<String> tieringOf(Topic topic) {
         String name = TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG;
-        return Boolean.parseBoolean(topic.settings().get(name)) && ownValue(topic, name) == null
+        return Boolean.parseBoolean(topic.settings().get(name))
+                        && !ownSettings(topic).containsKey(name)
                 ? List.of(name)
                 : List.of();
     }
@@ -312,8 +313,8 @@ public final class RestoreFinish {
         }
     }
 
-    private @Nullable String ownValue(Topic topic, String name) {
-        return Objects.requireNonNull(present.get(topic.name())).own().get(name);
+    private Map<String, String> ownSettings(Topic topic) {
+        return Objects.requireNonNull(present.get(topic.name())).own();
     }
 
     private static <T> List<List<T>> batchesOf(List<T> topics) {

@@ -9,7 +9,6 @@ import io.highwater.broker.backup.store.BackupStore;
 import io.highwater.broker.backup.store.LostRange;
 import io.highwater.broker.backup.store.Manifest;
 import io.highwater.broker.config.BrokerConfig;
-import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.format.RestoredCluster;
 import io.highwater.coordination.history.Phrases;
 import java.io.IOException;
@@ -19,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.internals.Topic;
 
 /** Says before a restore what comes back and what does not, and afterwards what is left to do. */
@@ -93,8 +91,9 @@ public record RestoreReport(
         lines.addAll(missingSettings());
         lines.add(STATE_OUTSIDE);
         lines.add("Start all nodes, look at the topics, and restart the clients.");
-        lines.add("Retention and tiering are off. If this cluster is to stay, switch them on: highwater restore "
-                + manifest.id() + " --finish --bootstrap-server HOST:PORT");
+        lines.add(
+                "Retention, compaction and tiering are off. If this cluster is to stay, switch them on: highwater restore "
+                        + manifest.id() + " --finish --bootstrap-server HOST:PORT");
         console.result(new Result(manifest.id(), cluster.clusterId(), config.nodeId(), request.lost()), lines);
     }
 
@@ -135,14 +134,6 @@ public record RestoreReport(
             if (config.isBroker() && config.getInt(name) > cluster.brokers().size()) {
                 notes.add(name + "=" + config.getInt(name) + " asks for more brokers than there will be: lower it.");
             }
-        }
-        long ageMinutes = TimeUnit.MILLISECONDS.toMinutes(Clock.SYSTEM.wallMs() - manifest.timeMs());
-        long keptMinutes = config.getInt("offsets.retention.minutes");
-        if (config.isBroker() && ageMinutes > Math.min(keptMinutes / 2, TimeUnit.DAYS.toMinutes(1))) {
-            notes.add(
-                    "The committed offsets of groups expire by their old times, and some may do so minutes after the start."
-                            + " To keep them all, set offsets.retention.minutes=" + (ageMinutes + keptMinutes)
-                            + " until the consumers run.");
         }
         notes.addAll(missingSettings());
         return notes;

@@ -2,6 +2,7 @@ package io.highwater.broker.cli.restore;
 
 import io.highwater.broker.backup.restore.RestorePlan;
 import io.highwater.broker.backup.store.BackupCatalog;
+import io.highwater.broker.backup.store.Suspension;
 import io.highwater.broker.backup.store.TopicRestoreMark;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,11 +46,12 @@ record TopicPlan(
     static TopicPlan of(
             ChosenBackup backup, BackupCatalog.Topic source, String name, int replicas, int presentPartitions) {
         Map<String, String> suspended = new TreeMap<>();
-        for (String setting : List.of(TopicConfig.RETENTION_MS_CONFIG, TopicConfig.RETENTION_BYTES_CONFIG)) {
-            String own = RestorePlan.suspendedRetention(source).contains(setting)
-                    ? source.settings().get(setting)
-                    : RestorePlan.UNLIMITED;
-            if (own != null) {
+        Suspension.OF_RETENTION.forEach(setting -> suspended.put(setting, Suspension.UNLIMITED));
+        for (String setting : RestorePlan.suspendedSettings(source)) {
+            String own = source.settings().get(setting);
+            if (own == null) {
+                suspended.remove(setting);
+            } else {
                 suspended.put(setting, own.strip());
             }
         }
@@ -106,8 +108,8 @@ record TopicPlan(
         long limit = Math.max(ownLimit(), content + content / GROWTH_DIVISOR + OVERHEAD_BYTES);
         return Map.of(
                 TopicConfig.CLEANUP_POLICY_CONFIG, TopicConfig.CLEANUP_POLICY_DELETE,
-                TopicConfig.RETENTION_MS_CONFIG, RestorePlan.UNLIMITED,
-                TopicConfig.RETENTION_BYTES_CONFIG, RestorePlan.UNLIMITED,
+                TopicConfig.RETENTION_MS_CONFIG, Suspension.UNLIMITED,
+                TopicConfig.RETENTION_BYTES_CONFIG, Suspension.UNLIMITED,
                 TopicConfig.MAX_MESSAGE_BYTES_CONFIG, Long.toString(Math.min(Integer.MAX_VALUE, limit)),
                 TopicConfig.MESSAGE_TIMESTAMP_TYPE_CONFIG, TimestampType.CREATE_TIME.name,
                 TopicConfig.MESSAGE_TIMESTAMP_BEFORE_MAX_MS_CONFIG, Long.toString(Long.MAX_VALUE),
@@ -149,15 +151,16 @@ record TopicPlan(
 
     /** Those that the user switches on when the records may expire. */
     List<String> suspendedSettings() {
-        List<String> names = new ArrayList<>(RestorePlan.suspendedRetention(source));
-        names.removeIf(setting -> RestorePlan.UNLIMITED.equals(source.settings().get(setting)));
+        List<String> names = new ArrayList<>(RestorePlan.suspendedSettings(source));
+        names.removeIf(
+                setting -> Suspension.valueOf(setting).equals(source.settings().get(setting)));
         if (Boolean.parseBoolean(source.settings().get(TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG))) {
             names.add(TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG);
         }
         return names;
     }
 
-    /** As after the restore of a cluster, retention and tiering are off. */
+    /** As after the restore of a cluster, retention, compaction and tiering are off. */
     Map<String, String> settingsAfterwards() {
         Map<String, String> settings = new TreeMap<>(RestorePlan.settingsOf(source));
         settings.computeIfPresent(

@@ -96,7 +96,7 @@ record TopicRestoreReport(
                 .toList();
         if (!commands.isEmpty()) {
             lines.add(
-                    "Retention and tiering are off. This switches them on, and records older than the retention are then deleted:");
+                    "Retention, compaction and tiering are off. This switches them on, and records older than the retention are then deleted:");
             if (plans.stream().allMatch(plan -> plan.mark() != null)) {
                 lines.add("  highwater restore --finish --bootstrap-server HOST:PORT");
                 lines.add("That finishes all restores in this cluster. For one topic, Kafka's tool does the same:");

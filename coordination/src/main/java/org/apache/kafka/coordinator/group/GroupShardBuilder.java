@@ -10,6 +10,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.internals.Plugin;
@@ -46,6 +48,7 @@ public final class GroupShardBuilder implements CoordinatorShardBuilder<GroupCoo
     /**
      * What all shards of a broker share.
      *
+     * @param mayExpire whether offsets and groups expire now
      * @param onExpired gets the tombstones of each expiry, once they are committed
      */
     public record Shared(
@@ -54,6 +57,7 @@ public final class GroupShardBuilder implements CoordinatorShardBuilder<GroupCoo
             GroupCoordinatorMetrics metrics,
             Plugin<Authorizer> authorizer,
             CurrentOffsets currentOffsets,
+            BooleanSupplier mayExpire,
             Consumer<List<CoordinatorRecord>> onExpired) {}
 
     private final Shared shared;
@@ -173,6 +177,17 @@ public final class GroupShardBuilder implements CoordinatorShardBuilder<GroupCoo
 
             @Override
             public CoordinatorResult<Void, CoordinatorRecord> cleanupGroupMetadata() {
+                if (!shared.mayExpire().getAsBoolean()) {
+                    // The library sets the timer for its next round at the end of each.
+                    requireNonNull(timer)
+                            .schedule(
+                                    GROUP_EXPIRATION_KEY,
+                                    config.offsetsRetentionCheckIntervalMs(),
+                                    TimeUnit.MILLISECONDS,
+                                    true,
+                                    this::cleanupGroupMetadata);
+                    return new CoordinatorResult<>(List.of());
+                }
                 var expiry = super.cleanupGroupMetadata();
                 CompletableFuture<Void> written =
                         Objects.requireNonNullElseGet(expiry.appendFuture(), CompletableFuture::new);
