@@ -173,7 +173,7 @@ class DeletedTopicIT {
         awaitSettings(
                 program,
                 ORDERS,
-                Map.of(
+                withoutCompaction(Map.of(
                         "max.message.bytes",
                         "2000",
                         "min.insync.replicas",
@@ -181,7 +181,7 @@ class DeletedTopicIT {
                         "retention.ms",
                         "-1",
                         "retention.bytes",
-                        "-1"));
+                        "-1")));
         assertThat(again.out())
                 .contains("--topic orders --add-config retention.ms=60000 --delete-config retention.bytes");
         assertThat(resultOf(BackupCommands.run(command))).isEqualTo(resultOf(again));
@@ -198,7 +198,7 @@ class DeletedTopicIT {
             assertRestored(program, name, name);
             Map<String, String> wanted = new HashMap<>(Map.of(name, value, "segment.ms", "" + Long.MAX_VALUE));
             wanted.putAll(value.equals("compact") ? Map.of() : Map.of("retention.ms", "-1", "retention.bytes", "-1"));
-            awaitSettings(program, name, wanted);
+            awaitSettings(program, name, withoutCompaction(wanted));
         });
     }
 
@@ -590,6 +590,13 @@ class DeletedTopicIT {
                 .partitionsToOffsetAndMetadata()
                 .get()
                 .get(new TopicPartition(topic, 0)));
+    }
+
+    private static Map<String, String> withoutCompaction(Map<String, String> settings) {
+        Map<String, String> all = new HashMap<>(settings);
+        all.put("min.compaction.lag.ms", "9223372036854775806");
+        all.put("max.compaction.lag.ms", "9223372036854775806");
+        return all;
     }
 
     private static void awaitSettings(Program program, String topic, Map<String, String> wanted) {
