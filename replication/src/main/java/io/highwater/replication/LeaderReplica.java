@@ -286,26 +286,18 @@ public final class LeaderReplica {
      *
      * <p>Below {@code min.insync.replicas} nothing is committed, so {@code acks=all} is refused before the append, and
      * a retry makes no duplicate. Kafka: {@code Partition.appendRecordsToLeader}. Unlike in Kafka, a leader that is
-     * isolated by a network partition refuses all writes if it may have a successor, which would not get them.
+     * isolated by a network partition {@linkplain WriteWaits#refuses refuses writes}.
      */
     public @Nullable Refusal admit(int acks) {
-        if (membership.isCutOff() && hasPossibleSuccessor()) {
+        if (WriteWaits.refuses(membership, acks, maximalInSyncReplicas.size(), isUnderMin())) {
             return Refusal.NOT_LEADER;
         }
         return acks == -1 && isUnderMin() ? Refusal.NOT_ENOUGH_REPLICAS : null;
     }
 
-    /**
-     * Whether a write with {@code acks=1} must wait: a successor would not have it. Its commit ends the wait, because a
-     * leader that was replaced commits nothing. Below the minimum there is no commit, and no early successor either.
-     */
+    /** Whether a write with {@code acks=1} that is in the log must wait for its commit; see {@link WriteWaits}. */
     public boolean holdsAcknowledgements(long nowMs) {
-        return membership.mayBeReplaced(nowMs) && !isUnderMin() && hasPossibleSuccessor();
-    }
-
-    /** Below the minimum, replicas that have left the ISR have all committed records, and can be elected. */
-    private boolean hasPossibleSuccessor() {
-        return maximalInSyncReplicas.size() > 1 || isUnderMin();
+        return WriteWaits.holdsAcknowledgements(membership, maximalInSyncReplicas.size(), isUnderMin(), nowMs);
     }
 
     /**

@@ -34,6 +34,21 @@ public interface Membership {
         return false;
     }
 
+    /** Whether the controller may fence it before its session ends, although it runs. Hot. */
+    default boolean mayBeFencedEarly() {
+        return false;
+    }
+
+    /** Whether it is about to give up its leaderships, and to stop. Hot. */
+    default boolean isStopping() {
+        return false;
+    }
+
+    /** Whether a follower's next fetch is overdue. */
+    default boolean isLate(int brokerId, long nowMs) {
+        return false;
+    }
+
     /** Whether it is cut off, and consumers of partitions that others may lead are to look for them. Hot. */
     default boolean redirectsReaders() {
         return false;

@@ -19,8 +19,9 @@
  *       connections, new settings and a raised log start offset.
  *   <li>Send each returned proposal to the controller. Pass the answer to {@code onAgreed} or {@code onProposalRefused}.
  *   <li>After each event, read {@code highWatermark}. Only records below it may be shown to consumers, or acknowledged
- *       with {@code acks=all}. Writes with {@code acks=1} wait too, while {@code holdsAcknowledgements}.
- *   <li>When the leadership ends, fail the writes that still wait: the next leader may not have them.
+ *       with {@code acks=all}. Other writes wait too, while {@link io.highwater.replication.WriteWaits} says so.
+ *   <li>When the leadership ends, the next leader may or may not have the writes that still wait. Fail those of
+ *       idempotent producers, and find the {@link io.highwater.replication.WriteFate} of the others.
  * </ol>
  *
  * <h2>What the caller of a {@link io.highwater.replication.FollowerReplica} must do</h2>

@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
@@ -46,6 +47,11 @@ public final class ProducedBatch {
             }
         }
         return false;
+    }
+
+    /** Whether a request is a write with acks=0, whose producer never sends it again. */
+    public static boolean isUnanswered(ApiMessage request) {
+        return request instanceof ProduceRequestData body && body.acks() == 0;
     }
 
     /** Whether its producer sends these records again without a response, and they would then be stored twice. */

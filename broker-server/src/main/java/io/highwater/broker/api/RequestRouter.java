@@ -15,14 +15,17 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
+import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ProduceResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +43,7 @@ public final class RequestRouter {
     private final FailedRequests failedRequests = new FailedRequests();
     private final ApiVersionsHandler versions;
     private final Supplier<@Nullable String> whyClientsMustLeave;
+    private final BooleanSupplier wasInDoubt;
 
     private RequestRouter(
             ApiSupport support,
@@ -47,7 +51,9 @@ public final class RequestRouter {
             @Nullable Route<?>[] routes,
             @Nullable RequestInterceptor interceptor,
             Supplier<Executor> loop,
-            Supplier<@Nullable String> whyClientsMustLeave) {
+            Supplier<@Nullable String> whyClientsMustLeave,
+            BooleanSupplier wasInDoubt) {
+        this.wasInDoubt = wasInDoubt;
         this.whyClientsMustLeave = whyClientsMustLeave;
         this.support = support;
         this.versions = versions;
@@ -77,7 +83,7 @@ public final class RequestRouter {
      * @param currentLoop the event loop of the thread that asks
      */
     public RequestRouter intercepted(RequestInterceptor between, Supplier<Executor> currentLoop) {
-        return new RequestRouter(support, versions, routes, between, currentLoop, whyClientsMustLeave);
+        return new RequestRouter(support, versions, routes, between, currentLoop, whyClientsMustLeave, wasInDoubt);
     }
 
     /**
@@ -91,6 +97,17 @@ public final class RequestRouter {
         return between == null ? handOver(request) : between.intercept(request, loop.get(), () -> handOver(request));
     }
 
+    /**
+     * Whether this response to a write without idempotence ends its connection. Many requests have piled up at a leader
+     * that was replaced unawares. If it refused them one by one, the producer would send newer records to the successor
+     * in between. Hot.
+     */
+    public boolean endsConnection(@Nullable ApiMessage response) {
+        return response instanceof ProduceResponseData data
+                && wasInDoubt.getAsBoolean()
+                && new ProduceResponse(data).errorCounts().containsKey(Errors.NOT_LEADER_OR_FOLLOWER);
+    }
+
     private Future<@Nullable ApiMessage> handOver(ApiRequest request) {
         Route<?> route = routes[request.api().id];
         if (route == null || !route.accepts(request, support)) {
@@ -99,7 +116,9 @@ public final class RequestRouter {
                     request.api().name + " v" + request.version() + " is not answered on this listener"));
         }
         String why = whyClientsMustLeave.get();
-        if (why != null && !request.clientId().startsWith(BROKER_CLIENT_IDS)) {
+        if (why != null
+                && !request.clientId().startsWith(BROKER_CLIENT_IDS)
+                && !ProducedBatch.isUnanswered(request.body())) {
             return Future.failedFuture(
                     new UnanswerableException(Errors.BROKER_NOT_AVAILABLE, "this broker sends clients away: " + why));
         }
@@ -207,13 +226,21 @@ public final class RequestRouter {
         private final Map<ApiKeys, Predicate<String>> offers = new EnumMap<>(ApiKeys.class);
         private Supplier<@Nullable String> whyClientsMustLeave = () -> null;
 
+        private BooleanSupplier wasInDoubt = () -> false;
+
         private Builder(ListenerRole role) {
             this.role = role;
         }
 
-        /** While this gives a reason, each request of a client closes its connection. Other brokers are served. */
+        /** While this gives a reason, each request of a client closes its connection. Other brokers are served, and so are writes with acks=0, which would be lost. */
         public Builder sendClientsAwayWhile(Supplier<@Nullable String> reason) {
             whyClientsMustLeave = reason;
+            return this;
+        }
+
+        /** See {@link RequestRouter#endsConnection}. */
+        public Builder closeAfterRefusedWritesWhile(BooleanSupplier condition) {
+            wasInDoubt = condition;
             return this;
         }
 
@@ -286,7 +313,8 @@ public final class RequestRouter {
             routes.forEach((api, route) -> byId[api.id] = route);
             ApiVersionsHandler versions = new ApiVersionsHandler(support, broker, Map.copyOf(offers));
             byId[ApiKeys.API_VERSIONS.id] = new Route<>(ApiVersionsRequestData.class, AccessRule.everybody(), versions);
-            return new RequestRouter(support, versions, byId, null, () -> Runnable::run, whyClientsMustLeave);
+            return new RequestRouter(
+                    support, versions, byId, null, () -> Runnable::run, whyClientsMustLeave, wasInDoubt);
         }
     }
 }

@@ -4,7 +4,6 @@ import io.highwater.broker.api.BrokerVersions;
 import io.highwater.broker.api.BrokerVersions.FeatureRange;
 import io.highwater.broker.api.RequestRouter;
 import io.highwater.broker.api.configs.DynamicConfigListener;
-import io.highwater.broker.api.groups.StopNotice;
 import io.highwater.broker.cluster.fencing.ControllerWatch;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.InvalidSettingException;
@@ -86,15 +85,6 @@ public final class Broker {
 
     /** Max time for closing a socket, and for stopping the event loops. Then the stop goes on with its next step. */
     private static final long CLOSE_WAIT_MS = 10_000;
-
-    /**
-     * Maximum time for moving all leaderships to other brokers. The controller confirms it after a heartbeat of each
-     * broker.
-     */
-    private static final long LEAVE_WAIT_MS = 5_000;
-
-    /** The same if there is no other broker. Only matters if the controller does not respond. */
-    private static final long LEAVE_ALONE_WAIT_MS = 2_000;
 
     /** Max time that a stop waits for the response to this broker's registration. */
     private static final long REGISTRATION_WAIT_MS = 2_000;
@@ -445,10 +435,10 @@ public final class Broker {
                 node, node.withTestHooks(broker.clientRouter(), status.interceptor()), waits, status::onListeners);
         steps.done("the listeners", () -> listeners.closeAll(false), () -> listeners.closeAll(true));
         listeners.start(held);
-        broker.healthWatch().start(listeners::turnClientsAway);
+        broker.healthWatch().start(listeners::turnClientsAway, listeners::disconnectClients);
         readiness.setNotReady("the controller has not unfenced it yet");
         // This is undone first: while leaderships move to other brokers, the listeners still tell clients about it.
-        steps.done("leading partitions", () -> leave(node.controlPlane(), broker.stopNotice()), () -> {});
+        steps.done("leading partitions", broker.controlledShutdown(waits)::run, () -> {});
         waits.starting(() -> "the controller to unfence this broker", lifecycle.readyToUnfence());
         inside = new NodeInspection(node, broker::partition, broker::partitionsApplied, broker::setDiskFaults);
         readiness.addWait(
@@ -469,29 +459,6 @@ public final class Broker {
             }
         } catch (IOException e) {
             LOG.info("stopping without a registration: {}", Reason.of(e));
-        }
-    }
-
-    /**
-     * Waits until the controller has moved all leaderships, but not too long: if another broker has crashed, the
-     * controller waits for the end of its session.
-     */
-    private void leave(ControlPlane controlPlane, StopNotice notice) {
-        if (!config.getBoolean("controlled.shutdown.enable")) {
-            return;
-        }
-        boolean alone = controlPlane.image().brokers().stream()
-                .allMatch(broker -> broker.id() == config.nodeId() || broker.fenced() || broker.inControlledShutdown());
-        long noticeMs = alone ? 0 : notice.durationMs();
-        try {
-            waits.stopping(
-                    () -> "the controlled shutdown",
-                    controlPlane.lifecycle().beginControlledShutdown(noticeMs),
-                    alone ? LEAVE_ALONE_WAIT_MS : LEAVE_WAIT_MS + noticeMs);
-        } catch (IOException e) {
-            LOG.warn(
-                    "stopping although the controller has not confirmed that all leaderships have moved: {}",
-                    Reason.of(e));
         }
     }
 

@@ -15,6 +15,7 @@ import io.highwater.broker.observe.status.StateCensus;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.peer.PeerRequests;
 import io.highwater.broker.replicas.Partitions;
+import io.highwater.broker.replicas.UnconfirmedWrites;
 import io.highwater.broker.replicas.health.HealthWatch;
 import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.ControlPlane;
@@ -41,6 +42,7 @@ final class BrokerAssembly {
     private final LimitAssembly limits;
     private final OperationsAssembly operations;
     private final RequestRouter router;
+    private final UnconfirmedWrites unconfirmed;
     private final ImageDispatcher feed;
     private final StopNotice stopNotice = new StopNotice(Clock.SYSTEM);
 
@@ -74,8 +76,11 @@ final class BrokerAssembly {
 
         PeerRequests progress = replicas.peerRequests("metadata-offsets");
         steps.done("questions about applied metadata", progress::close);
-        router = new BrokerRouter(node, replicas, coordination, limits, stateTopics)
-                .build(batchWorkers, progress, telemetry, operations, stopNotice);
+        PeerRequests successors = replicas.peerRequests("unconfirmed-writes");
+        steps.done("questions about unconfirmed writes", successors::close);
+        BrokerRouter routes = new BrokerRouter(node, replicas, coordination, limits, stateTopics, successors);
+        unconfirmed = routes.unconfirmed();
+        router = routes.build(batchWorkers, progress, telemetry, operations, stopNotice);
         feed = new ImageDispatcher(
                 new DynamicConfigListener(node.live()),
                 partitions,
@@ -133,8 +138,9 @@ final class BrokerAssembly {
         partitions.cancelLoading();
     }
 
-    StopNotice stopNotice() {
-        return stopNotice;
+    /** How this broker gives up its partitions before it stops. */
+    ControlledShutdown controlledShutdown(Waits waits) {
+        return new ControlledShutdown(node, replicas, unconfirmed, stopNotice, waits);
     }
 
     HealthWatch healthWatch() {

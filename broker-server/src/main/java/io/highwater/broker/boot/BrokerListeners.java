@@ -207,6 +207,11 @@ final class BrokerListeners {
         open.values().forEach(each -> each.listener().turnClientsAway(away));
     }
 
+    /** See {@link io.highwater.broker.net.Listener#disconnectClients}. Any thread; takes no lock. */
+    void disconnectClients() {
+        open.values().forEach(each -> each.listener().disconnectClients());
+    }
+
     /** Closes all for good; with {@code reset} as the end of the process would. */
     synchronized void closeAll(boolean reset) {
         closed = true;

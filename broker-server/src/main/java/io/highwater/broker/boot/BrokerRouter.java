@@ -36,6 +36,7 @@ import io.highwater.broker.limits.memory.Pool;
 import io.highwater.broker.metrics.FetchSessionMetrics;
 import io.highwater.broker.peer.PeerRequest;
 import io.highwater.broker.peer.PeerRequests;
+import io.highwater.broker.replicas.UnconfirmedWrites;
 import io.highwater.broker.replicas.tier.TieredStorage;
 import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.ControlPlane;
@@ -57,13 +58,15 @@ final class BrokerRouter {
     private final CoordinatorAssembly coordination;
     private final LimitAssembly limits;
     private final StateTopics stateTopics;
+    private final UnconfirmedWrites unconfirmed;
 
     BrokerRouter(
             NodeParts node,
             ReplicaAssembly replicas,
             CoordinatorAssembly coordination,
             LimitAssembly limits,
-            StateTopics stateTopics) {
+            StateTopics stateTopics,
+            PeerRequests successors) {
         this.node = node;
         this.config = node.live();
         this.controlPlane = node.controlPlane();
@@ -71,6 +74,11 @@ final class BrokerRouter {
         this.coordination = coordination;
         this.limits = limits;
         this.stateTopics = stateTopics;
+        this.unconfirmed = new UnconfirmedWrites(controlPlane::image, successors::send, Clock.SYSTEM, this::after);
+    }
+
+    UnconfirmedWrites unconfirmed() {
+        return unconfirmed;
     }
 
     /** @param progress asks other brokers how much of the metadata they have applied */
@@ -80,8 +88,9 @@ final class BrokerRouter {
             TelemetryService telemetry,
             OperationsAssembly operations,
             StopNotice stopNotice) {
-        RequestRouter.Builder routes =
-                RequestRouter.builder(ListenerRole.BROKER).sendClientsAwayWhile(replicas.health()::whyClientsMustLeave);
+        RequestRouter.Builder routes = RequestRouter.builder(ListenerRole.BROKER)
+                .sendClientsAwayWhile(replicas.health()::whyClientsMustLeave)
+                .closeAfterRefusedWritesWhile(replicas.health()::wasInDoubt);
         addRecords(routes, batchWorkers);
         PartitionAdmission admission = new PartitionAdmission(limits.limit(), controlPlane::image, config);
         ChangeVisibility visibility = new ChangeVisibility(
@@ -136,6 +145,7 @@ final class BrokerRouter {
                         coordination.verifier(),
                         () -> config.current().getBoolean("transaction.partition.verification.enable")),
                 replicas.health()::answer,
+                unconfirmed,
                 this::after);
         TransactionApis.addTo(
                 routes,

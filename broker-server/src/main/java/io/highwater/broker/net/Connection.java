@@ -3,6 +3,7 @@ package io.highwater.broker.net;
 import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.api.Client;
 import io.highwater.broker.api.LongWork;
+import io.highwater.broker.api.ProducedBatch;
 import io.highwater.broker.api.RequestRouter;
 import io.highwater.broker.api.UnanswerableException;
 import io.highwater.broker.inspection.journal.RefusalCause;
@@ -69,12 +70,18 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
     /** Set if the connection has not ended in order. */
     static final AttributeKey<Throwable> BROKEN_BY = AttributeKey.valueOf("brokenBy");
 
+    /** Set before the first such write begins. */
+    static final AttributeKey<Boolean> WRITES_WITHOUT_IDEMPOTENCE = AttributeKey.valueOf("writesWithoutIdempotence");
+
     private enum Phase {
         OPEN,
         /** A step of the login is running, or has failed. */
         LOGIN,
         /** The client has ended its output, but may still read the responses to its writes. */
         INPUT_ENDED,
+
+        /** It closes when the writes that have begun are answered, because their retries would be duplicates. */
+        CLOSING,
         CLOSED
     }
 
@@ -238,7 +245,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
 
     /** Why the next frame must wait, or null if it has its memory now. Each reason calls {@link NextRequest#resume} when it ends. */
     private @Nullable ReadPause whyNotRead(int frameBytes, boolean isWhole, int apiKey) {
-        if (phase == Phase.CLOSED) {
+        if (phase == Phase.CLOSED || phase == Phase.CLOSING) {
             return ReadPause.ENDED;
         }
         // Once it stands in a line for memory, it must not leave unused what it gets there.
@@ -373,6 +380,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
         if (!request.refersToFrame()) {
             decoded.frame().release();
         }
+        if (decoded.write() != null || ProducedBatch.isUnanswered(request.body())) {
+            context().channel().attr(WRITES_WITHOUT_IDEMPOTENCE).setIfAbsent(true);
+        }
         route(inFlight, decoded.cost());
         if (request.api() == ApiKeys.PRODUCE) {
             recordsInUse.add(inFlight);
@@ -475,9 +485,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
                     : router.answerToFailed(inFlight.toApiRequest(), result.cause());
         } catch (UnanswerableException e) {
             inFlight.end();
-            metrics.unanswered(inFlight.api(), e.error());
-            refused.onUnanswered(inFlight.toApiRequest(), e.error(), String.valueOf(e.getMessage()));
-            logAndClose(context(), inFlight.request().describe() + " failed: " + e.getMessage());
+            onUnanswerable(inFlight, e);
             return;
         } finally {
             inFlight.run();
@@ -485,6 +493,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
         long nowNanos = clock.nanos();
         inFlight.answered(answer, nowNanos, quota.onAnswer(answer, nowNanos));
         timeouts.onResponse(nowNanos);
+        if (inFlight.write() != null && router.endsConnection(answer)) {
+            phase = Phase.CLOSING;
+        }
         try {
             writer.writeReady(context(), responses, batches);
         } catch (LimitException e) {
@@ -495,8 +506,21 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
         afterResponses();
     }
 
+    private void onUnanswerable(InFlightRequest inFlight, UnanswerableException why) {
+        metrics.unanswered(inFlight.api(), why.error());
+        refused.onUnanswered(inFlight.toApiRequest(), why.error(), String.valueOf(why.getMessage()));
+        String reason = inFlight.request().describe() + " failed: " + why.getMessage();
+        if (inFlight.write() != null && responses.removeIfLastOfSeveral(inFlight)) {
+            phase = Phase.CLOSING;
+            refusals.add(client.address().getAddress(), this, reason);
+            metrics.closedByUs();
+        } else {
+            logAndClose(context(), reason);
+        }
+    }
+
     private void afterResponses() {
-        if (phase == Phase.INPUT_ENDED) {
+        if (phase == Phase.INPUT_ENDED || phase == Phase.CLOSING) {
             closeUnlessWriting();
         } else {
             next.onResponses();
@@ -518,7 +542,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         if (event instanceof ChannelInputShutdownEvent && !isClosed()) {
-            phase = Phase.INPUT_ENDED;
+            phase = phase == Phase.CLOSING ? phase : Phase.INPUT_ENDED;
             closeUnlessWriting();
         } else {
             ctx.fireUserEventTriggered(event);

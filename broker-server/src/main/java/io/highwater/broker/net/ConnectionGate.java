@@ -60,6 +60,13 @@ final class ConnectionGate extends ChannelInboundHandlerAdapter {
         }
     }
 
+    /** Ends the open connections, except those that would then duplicate or lose records. */
+    void disconnectClients() {
+        channels.stream()
+                .filter(channel -> !channel.hasAttr(Connection.WRITES_WITHOUT_IDEMPOTENCE))
+                .forEach(ConnectionGate::endOutput);
+    }
+
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
         accepted = new AcceptQueue(listener, network, ctx.executor(), channel -> handOver(ctx, channel));

@@ -223,6 +223,11 @@ public final class Listener {
         gate.setClosed(away);
     }
 
+    /** See {@link ConnectionGate#disconnectClients}. */
+    public void disconnectClients() {
+        gate.disconnectClients();
+    }
+
     /** The port; 0 before {@link #start} has succeeded. */
     public int port() {
         return port;

@@ -54,6 +54,11 @@ final class ResponseOrder {
         return oldest != null && oldest.isDone() ? requests.poll() : null;
     }
 
+    /** Returns whether the request was the last one, and waited behind others. */
+    boolean removeIfLastOfSeveral(InFlightRequest inFlight) {
+        return requests.size() > 1 && requests.peekLast() == inFlight && requests.pollLast() != null;
+    }
+
     /** Releases all responses that are still waiting, and tells the other requests that nobody waits for them. */
     void cleanUp() {
         for (InFlightRequest inFlight : requests) {

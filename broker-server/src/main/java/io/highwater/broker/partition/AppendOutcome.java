@@ -23,8 +23,14 @@ public sealed interface AppendOutcome {
     }
 
     /** The records were appended, but the wait for their commit ended with an error. They may survive or not. */
-    record Unconfirmed(Errors error, long baseOffset, long nextOffset, long logAppendTimeMs, long logStartOffset)
-            implements AppendOutcome {}
+    record Unconfirmed(
+            Errors error, int leaderEpoch, long baseOffset, long nextOffset, long logAppendTimeMs, long logStartOffset)
+            implements AppendOutcome {
+        /** The answer once the records are known to be committed. */
+        public Appended confirmed() {
+            return new Appended(baseOffset, nextOffset, logAppendTimeMs, logStartOffset);
+        }
+    }
 
     /** The write has failed and has no offsets. Its records can be in the log only if a later step failed, such as a sync. */
     record Refused(

@@ -8,16 +8,18 @@ import org.apache.kafka.common.protocol.Errors;
 final class DelayedProduce extends AwaitedOffset {
     private final PartitionLock lock;
     private final AppendOutcome outcome;
+    private final int leaderEpoch;
     private final Metrics metrics;
     private final long appendedNanos = System.nanoTime();
     private final long parkedAtMs;
     private final Promise<AppendOutcome> promise = Promise.promise();
 
     /** @param nowMs monotonic */
-    DelayedProduce(PartitionLock lock, AppendOutcome outcome, Metrics metrics, long nowMs) {
+    DelayedProduce(PartitionLock lock, AppendOutcome outcome, int leaderEpoch, Metrics metrics, long nowMs) {
         super(outcome.nextOffset());
         this.lock = lock;
         this.outcome = outcome;
+        this.leaderEpoch = leaderEpoch;
         this.metrics = metrics;
         this.parkedAtMs = nowMs;
         metrics.waits().produce().parked();
@@ -52,7 +54,12 @@ final class DelayedProduce extends AwaitedOffset {
 
     private AppendOutcome unconfirmed(Errors error) {
         return new AppendOutcome.Unconfirmed(
-                error, outcome.baseOffset(), outcome.nextOffset(), outcome.logAppendTimeMs(), outcome.logStartOffset());
+                error,
+                leaderEpoch,
+                outcome.baseOffset(),
+                outcome.nextOffset(),
+                outcome.logAppendTimeMs(),
+                outcome.logStartOffset());
     }
 
     @Override

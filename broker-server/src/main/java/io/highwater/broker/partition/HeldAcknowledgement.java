@@ -4,8 +4,8 @@ import io.highwater.broker.time.Deadlines;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Watches a write with acks=1 that waits like one with acks=all, because its leader may have been replaced. Answers it
- * before its commit if the reason to hold it ends, or if the leader turns out to be cut off.
+ * Watches a write with acks=1 that waits like one with acks=all, because its leader may be replaced. Answers it
+ * before its commit if the reason to hold it ends.
  */
 final class HeldAcknowledgement extends Deadlines.Deadline {
     /** As often as the broker's health is judged. */
@@ -33,11 +33,11 @@ final class HeldAcknowledgement extends Deadlines.Deadline {
         // Does not wait for the partition's lock, which an append to a hung disk may hold.
         long nowMs = services.clock().monotonicMs();
         Boolean holds = lock.askUnless(() -> true, role -> role.asLeader().holdsAcknowledgements(nowMs));
-        if (holds == null || (holds && !services.membership().isCutOff())) {
+        if (holds == null || holds) {
             lookLater();
         } else if (lock.withdraw(write)) {
             services.deadlines().cancel(write);
-            write.complete(holds ? Errors.NOT_LEADER_OR_FOLLOWER : Errors.NONE);
+            write.complete(Errors.NONE);
         }
     }
 }

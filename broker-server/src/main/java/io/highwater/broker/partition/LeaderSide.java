@@ -3,6 +3,8 @@ package io.highwater.broker.partition;
 import io.highwater.broker.disk.DiskWorkers.Lane;
 import io.highwater.broker.metrics.TopicTraffic;
 import io.highwater.replication.FollowerView;
+import io.highwater.replication.Sparing;
+import io.highwater.replication.WriteWaits;
 import io.highwater.storage.log.AppendOrigin;
 import io.highwater.storage.log.AppendResult;
 import io.highwater.storage.log.PartitionLog;
@@ -201,10 +203,7 @@ public final class LeaderSide {
             ValidationBudget budget) {
         Errors error = isDiskFull()
                 ? Errors.KAFKA_STORAGE_ERROR
-                : lock.ask(
-                        acks == ACKS_ALL
-                                ? role -> role.asLeader().admit(ACKS_ALL)
-                                : role -> role.asLeader().admit(ACKS_LEADER));
+                : lock.ask(role -> role.asLeader().admit(acks));
         if (error != Errors.NONE) {
             traffic.produceRequested();
             countFailure(error);
@@ -275,7 +274,7 @@ public final class LeaderSide {
         return new Changed<>(new Attempt.Written(answer, newRecords, result.mustFlush()), left);
     }
 
-    /** Under the lock. With acks=all, and with acks=1 while this leader may have been replaced, it waits for the commit. */
+    /** Under the lock. With acks=all, and with acks=1 while this leader may be replaced, it waits for the commit. */
     private Future<AppendOutcome> whenAcknowledged(Write write, AppendOutcome outcome, ReplicaRole role, long nowMs) {
         // The time is read again, because the append itself may have stood still.
         boolean isHeld = write.acks == ACKS_LEADER
@@ -287,7 +286,8 @@ public final class LeaderSide {
             services.metrics().replicas().committed(0);
             return Future.succeededFuture(outcome);
         }
-        DelayedProduce delayed = new DelayedProduce(lock, outcome, services.metrics(), nowMs);
+        DelayedProduce delayed =
+                new DelayedProduce(lock, outcome, state.role().leaderEpoch(), services.metrics(), nowMs);
         services.deadlines().set(delayed, write.timeoutMs);
         role.delayed().add(delayed);
         if (isHeld) {
@@ -445,6 +445,27 @@ public final class LeaderSide {
     /** Whether this leader has acknowledged records that are not committed, and a successor could lack. Takes no lock. */
     public boolean hasUncommittedAcks() {
         return state.hasUncommittedAcks();
+    }
+
+    /** See {@link WriteWaits#delaysAppends}. Takes no lock. */
+    public boolean delaysAppends() {
+        Assignment assignment = state.assignment();
+        int minInSync = Sparing.required(shared.settings().replication().minInSyncReplicas(), assignment.replicas());
+        return state.role().leading()
+                && WriteWaits.delaysAppends(
+                        services.membership(),
+                        services.nodeId(),
+                        assignment.inSync(),
+                        minInSync,
+                        services.clock().monotonicMs());
+    }
+
+    /** Whether an in-sync follower may lack records below the offset. Does not wait for the lock. */
+    public boolean awaitsFollowersAt(long offset) {
+        long nowMs = services.clock().monotonicMs();
+        List<FollowerView> followers =
+                lock.askUnless(() -> true, role -> role.asLeader().followersInSync(nowMs));
+        return followers == null || followers.stream().anyMatch(follower -> follower.logEndOffset() < offset);
     }
 
     /** When clients last wrote here without asking for the copies. */

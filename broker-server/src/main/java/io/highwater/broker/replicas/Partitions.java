@@ -15,6 +15,7 @@ import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.ImageChange;
 import io.highwater.controlplane.ImageListener;
 import io.highwater.controlplane.PartitionView;
+import io.highwater.replication.WriteWaits;
 import io.highwater.storage.dir.CleanShutdown;
 import io.highwater.storage.dir.LogDirectory;
 import io.highwater.storage.segment.OpenSegments;
@@ -306,6 +307,13 @@ public final class Partitions implements ImageListener, AutoCloseable {
     /** See {@link io.highwater.replication.Membership#isCutOff}. Hot. */
     public boolean isCutOff() {
         return shared.partitions().membership().isCutOff();
+    }
+
+    /** See {@link WriteWaits#mayDelayAppends}. Hot. */
+    public boolean mayDelayAppends() {
+        PartitionServices services = shared.partitions();
+        return WriteWaits.mayDelayAppends(
+                services.membership(), services.clock().monotonicMs());
     }
 
     /** All hosted partitions, a weakly consistent view. */

@@ -175,7 +175,6 @@ class SecuredBrokerTest {
             for (String listener : List.of("PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL")) {
                 int port = broker.ports().get(listener);
                 assertThat(probe.connect("127.0.0.1", port).await()).isEqualTo(Outcome.CONNECTED);
-                assertThat(probe.isFrozen("127.0.0.1", port, 60_000).await()).isFalse();
             }
 
             assertThat(failedAuthentications()).isNotEmpty().isEqualTo(before);

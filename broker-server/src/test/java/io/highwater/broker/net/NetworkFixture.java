@@ -96,6 +96,8 @@ final class NetworkFixture implements AutoCloseable {
     /** If set, it gives each response before the handler returns. */
     volatile @Nullable Supplier<ApiMessage> answerAtOnce;
 
+    volatile boolean wasInDoubt;
+
     final Listener listener;
     final int port;
     final TestSecurity security;
@@ -150,6 +152,7 @@ final class NetworkFixture implements AutoCloseable {
 
     RequestRouter router() {
         return RequestRouter.builder(ListenerRole.BROKER)
+                .closeAfterRefusedWritesWhile(() -> wasInDoubt)
                 .handle(ApiKeys.PRODUCE, ProduceRequestData.class, AccessRule.everybody(), this::ask)
                 .handle(ApiKeys.FETCH, FetchRequestData.class, AccessRule.everybody(), this::ask)
                 .handle(ApiKeys.METADATA, MetadataRequestData.class, AccessRule.everybody(), this::ask)
@@ -184,8 +187,8 @@ final class NetworkFixture implements AutoCloseable {
         if (request.header().correlationId() == doneAtOnce) {
             promise.complete(null);
         }
+        Supplier<ApiMessage> answer = answerAtOnce; // first, because the test may change it when it sees the call
         calls.add(new Call(request, promise, Thread.currentThread()));
-        Supplier<ApiMessage> answer = answerAtOnce;
         if (answer != null) {
             promise.complete(answer.get());
         }

@@ -3,12 +3,17 @@ package io.highwater.broker.net;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.highwater.broker.api.UnanswerableException;
 import io.highwater.broker.net.NetworkFixture.Call;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
+import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponse;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,6 +61,69 @@ class WritesWithoutIdempotenceTest {
             received.complete(null);
         }
         assertThat(client.receive(SENT - 1, ApiKeys.PRODUCE, Messages.PRODUCE)).isEqualTo(new ProduceResponseData());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {-1, 1})
+    void aWriteThatClosesItsConnectionLetsTheEarlierOneBeAnsweredAndNoLaterOneBegin(int acks) throws Exception {
+        WireClient client = network.connect();
+        client.sendRaw(writes(acks, false));
+        Call first = network.nextCall();
+        first.request().doneWithRecords();
+
+        network.nextCall().promise().fail(new UnanswerableException(Errors.BROKER_NOT_AVAILABLE, "in doubt"));
+        await().until(() -> network.log.lines().size() == 1);
+        first.promise().complete(new ProduceResponseData());
+
+        assertThat(client.receive(0, ApiKeys.PRODUCE, Messages.PRODUCE)).isEqualTo(new ProduceResponseData());
+        assertThat(client.isClosedByServer()).isTrue();
+        assertThat(network.calls).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-1, true, true", "-1, false, false", "1, false, false", "0, false, false"})
+    void onlyOtherClientsAreDisconnected(int acks, boolean isIdempotent, boolean isDisconnected) throws Exception {
+        WireClient client = network.connect();
+        client.send(0, Messages.write(acks, isIdempotent), Messages.PRODUCE);
+        Call write = network.nextCall();
+
+        network.listener.disconnectClients();
+
+        if (isDisconnected) {
+            assertThat(client.isClosedByServer()).isTrue();
+            write.promise().complete(null);
+        } else {
+            write.promise().complete(new ProduceResponseData());
+            assertThat(client.receive(0, ApiKeys.PRODUCE, Messages.PRODUCE)).isEqualTo(new ProduceResponseData());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, NOT_LEADER_OR_FOLLOWER, true", "false, NOT_LEADER_OR_FOLLOWER, false", "true, NONE, false"})
+    void aReplacedLeaderLetsTheProducerRetryAllItsWritesAtOnce(boolean wasInDoubt, Errors error, boolean closes)
+            throws Exception {
+        network.wasInDoubt = wasInDoubt;
+        ProduceResponseData answer = new ProduceResponseData();
+        answer.responses()
+                .add(new TopicProduceResponse()
+                        .setPartitionResponses(List.of(new PartitionProduceResponse().setErrorCode(error.code()))));
+        WireClient client = network.connect();
+        client.sendRaw(writes(-1, false));
+        Call first = network.nextCall();
+        first.request().doneWithRecords();
+        Call second = network.nextCall();
+
+        first.promise().complete(answer);
+        client.receive(0, ApiKeys.PRODUCE, Messages.PRODUCE);
+        second.promise().complete(new ProduceResponseData());
+        client.receive(1, ApiKeys.PRODUCE, Messages.PRODUCE);
+
+        if (closes) {
+            assertThat(client.isClosedByServer()).isTrue();
+            assertThat(network.calls).isEmpty();
+        } else {
+            assertThat(network.nextCall().correlationId()).isEqualTo(2);
+        }
     }
 
     /** The second response is the first that cannot be sent, as in Kafka. */

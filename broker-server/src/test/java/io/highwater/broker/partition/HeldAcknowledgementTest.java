@@ -31,7 +31,7 @@ class HeldAcknowledgementTest implements Membership {
         "certainty, NONE",
         "shrink, NONE",
         "successor, NOT_LEADER_OR_FOLLOWER",
-        "cut, NOT_LEADER_OR_FOLLOWER",
+        "cut, REQUEST_TIMED_OUT",
         "timeout, REQUEST_TIMED_OUT"
     })
     void itWaitsUntilTheLeaderKnowsMore(String event, Errors answer, @TempDir Path directory) {
@@ -48,7 +48,10 @@ class HeldAcknowledgementTest implements Membership {
                 case "shrink" -> partition.lead(new Leadership(0, 1, List.of(1, 2), List.of(1), List.of(), List.of()));
                 case "certainty" -> mayBeReplaced = false;
                 case "successor" -> partition.stop(Errors.NOT_LEADER_OR_FOLLOWER);
-                case "cut" -> isCutOff = true;
+                case "cut" -> {
+                    isCutOff = true;
+                    room.clock.advance(TIMEOUT_MS);
+                }
                 default -> room.clock.advance(TIMEOUT_MS);
             }
             room.clock.advance(100);

@@ -1,7 +1,6 @@
 package io.highwater.broker.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.highwater.replication.health.FencingEffect.Outcome;
 import io.vertx.core.Vertx;
@@ -9,7 +8,6 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.net.Socket;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -32,23 +30,6 @@ class ListenerProbeTest {
                     .as("nothing is sent")
                     .isEqualTo(-1);
         }
-    }
-
-    @Test
-    void onlyAListenerThatDoesNotNoticeTheConnectionIsFrozen() throws Exception {
-        int port;
-        try (ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
-            port = listener.getLocalPort();
-            var running = probe.isFrozen("127.0.0.1", port, 60_000);
-            try (Socket accepted = listener.accept()) {
-                assertThat(accepted.getInputStream().read()).isEqualTo(-1);
-            }
-            assertThat(running.await(10, TimeUnit.SECONDS)).isFalse();
-
-            await().until(() -> probe.isFrozen("127.0.0.1", port, 300).await(10, TimeUnit.SECONDS));
-        }
-        assertThat(probe.isFrozen("127.0.0.1", port, 50).await(10, TimeUnit.SECONDS))
-                .isFalse();
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.highwater.broker.api.fetch.FetchHandler;
 import io.highwater.broker.api.fetch.FetchServices;
 import io.highwater.broker.api.fetch.FetchSessions;
 import io.highwater.broker.api.fetch.ReadReplicas;
+import io.highwater.broker.api.records.NoPeers;
 import io.highwater.broker.api.records.RecordsApis;
 import io.highwater.broker.inspection.HealthAnswer;
 import io.highwater.broker.limits.StateLimit;
@@ -89,6 +90,7 @@ class MovePausesTest {
                 new StateLimit(1, () -> 0),
                 new RecordsApis.TransactionServices(null, null, () -> true),
                 () -> HealthAnswer.WELL,
+                NoPeers.unconfirmedWrites(node),
                 new SteppedDelays());
         FetchServices fetches = new FetchServices(
                 node.partitions,

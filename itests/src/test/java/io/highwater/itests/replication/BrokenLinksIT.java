@@ -20,8 +20,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Future;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
@@ -124,6 +127,37 @@ class BrokenLinksIT {
         assertThat(fetchError(first, 0)).isEqualTo(Errors.NONE);
     }
 
+    /** No session ends, so Kafka would elect nobody. */
+    @ParameterizedTest
+    @ValueSource(strings = {"1", "all"})
+    void aWriteWithoutIdempotenceOutlastsTheIsolationOfItsLeader(String acks) throws Exception {
+        start(true, "3600000");
+        try (KafkaProducer<String, String> producer =
+                Clients.producer(cluster.bootstrapServers(), Map.of("acks", acks, "enable.idempotence", "false"))) {
+            for (int follower : List.of(other, controller)) {
+                if (acks.equals("1")) { // its acknowledgement then shows that the controller knows of such writes
+                    cluster.broker(first)
+                            .requests("FETCH")
+                            .fromBroker(follower)
+                            .hold()
+                            .await(1);
+                }
+            }
+            producer.send(new ProducerRecord<>(TOPIC, "b")).get();
+            isolate(first);
+            Future<RecordMetadata> during = producer.send(new ProducerRecord<>(TOPIC, "c"));
+            awaitWhy(acks.equals("1") ? "cannot fetch from broker " + first : "Broker " + first + " is cut off");
+
+            cluster.heal();
+            cluster.endFaults();
+            during.get();
+        }
+        cluster.await(TOPIC, 0, fullyReplicated());
+        await().untilAsserted(() -> assertThat(
+                        Clients.readValues(cluster.broker(other).address(), TOPIC))
+                .containsExactly("a", "b", "c"));
+    }
+
     @Test
     void aBrokerThatIsCutOffServesWhatOnlyItHas() {
         start(true);
@@ -154,9 +188,14 @@ class BrokenLinksIT {
     }
 
     private void start(boolean watchesLinks) {
+        start(watchesLinks, "9000");
+    }
+
+    private void start(boolean watchesLinks, String sessionMs) {
         cluster = HighwaterTestCluster.builder()
                 .brokers(3)
                 .config("highwater.link.watch.enable", String.valueOf(watchesLinks))
+                .config("broker.session.timeout.ms", sessionMs)
                 .config("replica.lag.time.max.ms", "3600000")
                 .config("controller.quorum.fetch.timeout.ms", "3000")
                 .config("highwater.http.port", "0")

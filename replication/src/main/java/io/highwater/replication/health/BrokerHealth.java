@@ -31,6 +31,7 @@ public final class BrokerHealth {
     private final PeerHealth answers = new PeerHealth();
     private final Handover handover = new Handover();
     private final LeadershipDoubt doubt;
+    private final UnreplicatedWrites unreplicated;
 
     /** When each follower last got a large response without complaining. */
     private final Map<Integer, Long> receivingAtMs = new HashMap<>();
@@ -41,6 +42,7 @@ public final class BrokerHealth {
     public BrokerHealth(int nodeId, long sessionTimeoutMs, long nowMs) {
         this.nodeId = nodeId;
         this.doubt = new LeadershipDoubt(sessionTimeoutMs, answers, nowMs);
+        this.unreplicated = new UnreplicatedWrites(sessionTimeoutMs, nowMs);
     }
 
     /**
@@ -108,19 +110,17 @@ public final class BrokerHealth {
         Set<Integer> silent = isDiskWell ? silentFollowers(signs, receivingAtMs.keySet()) : Set.of();
         Set<Integer> judged = judgesLinks ? silent : Set.of();
         Case now = caseOf(signs, judged, copies, nowMs);
-        handover.onTick(now, isDiskWell, copies, nowMs);
+        handover.onTick(now, isDiskWell, unreplicated.isKnown(), copies, nowMs);
+        unreplicated.onTick(signs, nowMs);
         // Only once others lead: before, clients would come back here, and a new controller would have to be found
         // first.
         boolean isOut = handover.isOut(signs.controller(), nowMs);
-        ServiceLevel before = service;
         service = judgesLinks
                 ? doubt.onTick(signs, receiving, handover.isLeaving(signs.controller(), nowMs), copies, nowMs)
                 : ServiceLevel.FULL;
         leaseEndMs = service == ServiceLevel.FULL ? nowMs + LONG_PAUSE_MS : Long.MIN_VALUE;
         leaseEndMs = judgesLinks ? leaseEndMs : Long.MAX_VALUE;
-        // Waiting requests end with their connections. Only a hung disk keeps the door closed: followers may come back.
-        boolean closesListeners = (service == ServiceLevel.NONE && before != ServiceLevel.NONE)
-                || (isOut && now.trouble() == Trouble.DISK_HANGS && !handover.isBeingCopied(nowMs));
+        boolean closesListeners = isOut && now.trouble() == Trouble.DISK_HANGS && !handover.isBeingCopied(nowMs);
         boolean resigns = isOut
                 && now.trouble().isStalledDisk()
                 && signs.controller().isThisNode()
@@ -137,12 +137,13 @@ public final class BrokerHealth {
                 handover.returnAfterMs(nowMs),
                 judged,
                 service,
+                judgesLinks && !unreplicated.isKnown(),
                 closesListeners,
                 resigns,
                 new HealthReport(
                         isWell,
                         handover.isAway(),
-                        judgesLinks && signs.hasUnreplicatedWrites(),
+                        unreplicated.isReported(),
                         isDiskWell ? unreachable : signs.unreachable()));
     }
 

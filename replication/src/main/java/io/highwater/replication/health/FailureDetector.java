@@ -4,9 +4,9 @@ import io.highwater.replication.health.FencingEffect.ConnectTo;
 import io.highwater.replication.health.FencingEffect.Dismiss;
 import io.highwater.replication.health.FencingEffect.EndSession;
 import io.highwater.replication.health.FencingEffect.Fence;
-import io.highwater.replication.health.FencingEffect.Knock;
 import io.highwater.replication.health.FencingEffect.Outcome;
 import io.highwater.replication.health.WatchedBroker.Suspicion;
+import io.highwater.replication.health.WatchedBroker.Writes;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -24,10 +24,9 @@ import java.util.function.IntPredicate;
  * has ever connected to the registered process. But the connection of its heartbeats must be closed, and it must have
  * missed one, because the other process may have a copy of the directories.
  *
- * <p>A broker that has been silent for much longer than usual may be alive. {@link ClusterHealth} decides about it, a
- * little sooner if its machine accepts a connection that its process does not notice: then the network is not at fault.
- * But such a frozen broker keeps its session if clients write to it with {@code acks=1}: it will probably wake up, and
- * only it has the records that it acknowledged last.
+ * <p>A broker that has been silent for much longer than usual may be alive. {@link ClusterHealth} decides about it, but
+ * only if the broker has reported that it acknowledges no record before its followers have it; see
+ * {@link UnreplicatedWrites}. Any other broker keeps its session, as in Kafka.
  *
  * <p>The next heartbeat undoes a wrong fencing, but nothing undoes the registration of another process. So a session
  * ends early only under the same two conditions.
@@ -94,8 +93,6 @@ public final class FailureDetector {
         WatchedBroker broker = watched(brokerId, brokerEpoch, nowMs);
         broker.connectionId = connectionId;
         broker.hasClosed = false;
-        broker.wasKnockedAt = false;
-        broker.isFrozen = false;
         broker.earlierSilenceMs = 0;
         if (brokerId == lastLeaderId) {
             leaderSilentFromMs = nowMs; // it may come before the check that finds this controller active
@@ -132,7 +129,7 @@ public final class FailureDetector {
     public void onReport(int brokerId, HealthReport report) {
         WatchedBroker broker = brokers.get(brokerId);
         if (broker != null) {
-            broker.hasUnreplicatedWrites = report.hasUnreplicatedWrites();
+            broker.writes = report.hasUnreplicatedWrites() ? Writes.UNREPLICATED : Writes.REPLICATED;
         }
     }
 
@@ -196,19 +193,9 @@ public final class FailureDetector {
                 broker.sessionEndPending = false;
                 effects.add(new EndSession(broker.id, broker.epoch));
             }
-            if (nowMs >= knockAtMs(broker)) {
-                broker.wasKnockedAt = true;
-                if (broker.hasUnreplicatedWrites) {
-                    broker.sparedUntilMs = nowMs + 2 * Knock.WAIT_MS; // the result decides
-                }
-                if (nowMs < frozenAtMs(broker)) {
-                    effects.add(new Knock(broker.id, broker.epoch, broker.lastHeartbeatMs));
-                }
-            }
             if (nowMs >= frozenAtMs(broker)) {
                 // A proxy accepts connections for a process that has ended.
-                boolean keepsSession = broker.isFrozen && broker.hasUnreplicatedWrites;
-                if (broker.hasClosed || (!keepsSession && mayFenceSilent.test(broker.id))) {
+                if (broker.hasClosed || mayFenceSilent.test(broker.id)) {
                     long sinceMs = broker.lastHeartbeatMs - broker.earlierSilenceMs;
                     effects.add(fence(broker, SuspicionCause.FROZEN, sinceMs, nowMs));
                     continue;
@@ -236,6 +223,9 @@ public final class FailureDetector {
         if (leader != null && !active && nodeId == lastLeaderId && atMs > leaderSilentFromMs) {
             // Its heartbeats do not come here, but late responses tell as well that it is busy.
             leader.gaps.add(Math.max(atMs - leaderSilentFromMs, settings.heartbeatIntervalMs()), atMs);
+        }
+        if (leader != null && !active && nodeId != lastLeaderId) {
+            leader.writes = Writes.UNKNOWN; // until it passes on the report of its own broker
         }
         lastLeaderId = nodeId;
         leaderSilentFromMs = Math.max(leaderSilentFromMs, atMs);
@@ -271,14 +261,6 @@ public final class FailureDetector {
         };
     }
 
-    /** See {@link Knock}. Call {@link #onCheck} afterwards. */
-    public void onFrozen(Knock knock) {
-        WatchedBroker broker = brokers.get(knock.brokerId());
-        if (broker != null && broker.epoch == knock.brokerEpoch() && broker.lastHeartbeatMs == knock.heardAtMs()) {
-            broker.isFrozen = true;
-        }
-    }
-
     /** The controller has fenced it. Call {@link #onCheck} afterwards. */
     public void onFenced(Fence fence) {
         WatchedBroker broker = brokers.get(fence.brokerId());
@@ -306,7 +288,6 @@ public final class FailureDetector {
         }
         long next = NEVER;
         for (WatchedBroker broker : brokers.values()) {
-            next = Math.min(next, knockAtMs(broker));
             if (broker.suspicion != null && broker.attemptNumber == WatchedBroker.NONE) {
                 next = Math.min(next, broker.suspicion.nextAttemptMs);
             }
@@ -346,15 +327,17 @@ public final class FailureDetector {
     private void onControllerChange(WatchedBroker broker, long nowMs) {
         broker.suspicion = null;
         broker.hasClosed = false;
-        broker.wasKnockedAt = false;
-        broker.isFrozen = false;
+        // Only the former controller's own report was kept up to date.
+        broker.writes = active && broker.id == lastLeaderId ? broker.writes : Writes.UNKNOWN;
         broker.gaps.forgetOld(nowMs);
         broker.connectionEndedMs = WatchedBroker.NONE;
         broker.earlierSilenceMs = broker.id == lastLeaderId ? nowMs - leaderSilentFromMs : 0;
         boolean formerHangs = lastLeaderId >= 0 && nowMs - leaderSilentFromMs >= HANGS_FROM_MS;
         broker.searchEndsMs = formerHangs && broker.id != lastLeaderId ? nowMs + SEARCH_MS : WatchedBroker.NONE;
         // If the former one only fell silent, the network may be at fault, and refusals may be a firewall's.
-        broker.becameActiveMs = active && (hasLeaderEnded || !formerHangs) ? nowMs : WatchedBroker.NONE;
+        // Even the end of its connection can be a firewall's reset, which must not cost acknowledged records.
+        boolean trustsRefusals = (hasLeaderEnded || !formerHangs) && broker.writes != Writes.UNREPLICATED;
+        broker.becameActiveMs = active && trustsRefusals ? nowMs : WatchedBroker.NONE;
         broker.sessionEndPending = false;
         broker.replacementRequestedMs = WatchedBroker.NONE;
         broker.fencedMs = WatchedBroker.NONE;
@@ -422,23 +405,15 @@ public final class FailureDetector {
         return broker.connectionId == null ? Math.min(timeoutMs, broker.overdueAtMs()) : timeoutMs;
     }
 
-    private long knockAtMs(WatchedBroker broker) {
-        long soonerMs = silentAtMs(broker, true);
-        boolean matters = soonerMs < frozenAtMs(broker) || (broker.hasUnreplicatedWrites && soonerMs != NEVER);
-        return broker.wasKnockedAt || !matters ? NEVER : soonerMs - Knock.WAIT_MS;
-    }
-
     private long frozenAtMs(WatchedBroker broker) {
-        return silentAtMs(broker, broker.isFrozen);
-    }
-
-    private long silentAtMs(WatchedBroker broker, boolean networkWorks) {
-        if (!active || !broker.unfenced || broker.fencedMs != WatchedBroker.NONE) {
+        if (!active
+                || !broker.unfenced
+                || broker.fencedMs != WatchedBroker.NONE
+                || broker.writes != Writes.REPLICATED) {
             return NEVER;
         }
         // A former controller needs time to find this one, however long it has been silent.
-        long allowedMs = Math.max(
-                settings.heartbeatIntervalMs(), broker.gaps.maxSilenceMs(networkWorks) - broker.earlierSilenceMs);
+        long allowedMs = Math.max(settings.heartbeatIntervalMs(), broker.gaps.maxSilenceMs() - broker.earlierSilenceMs);
         return Math.max(Math.max(broker.searchEndsMs, broker.sparedUntilMs), broker.lastHeartbeatMs + allowedMs + 1);
     }
 

@@ -21,8 +21,6 @@ public interface FencingEffect {
     interface Performer {
         void perform(ConnectTo connectTo);
 
-        void perform(Knock knock);
-
         void perform(Fence fence);
 
         void perform(EndSession endSession);
@@ -39,21 +37,6 @@ public interface FencingEffect {
      * @param number the number of this attempt
      */
     record ConnectTo(int brokerId, long brokerEpoch, long number) implements FencingEffect {
-        @Override
-        public void performBy(Performer performer) {
-            performer.perform(this);
-        }
-    }
-
-    /**
-     * Connect to the listener of a silent broker, and close this side of the connection. If it is accepted, but the other
-     * side is still open after {@link #WAIT_MS}, call {@link FailureDetector#onFrozen}.
-     *
-     * @param heardAtMs when its last heartbeat came
-     */
-    record Knock(int brokerId, long brokerEpoch, long heardAtMs) implements FencingEffect {
-        public static final long WAIT_MS = 300;
-
         @Override
         public void performBy(Performer performer) {
             performer.perform(this);

@@ -39,6 +39,7 @@ final class Handover {
     private @Nullable String neededBy;
     private boolean awaitsReplication;
     private boolean hasJustGivenUp;
+    private boolean isAboutToGiveUp;
     private long untroubledAtMs;
     private long troubledAtMs;
     private long leftAtMs;
@@ -60,8 +61,12 @@ final class Handover {
         }
     }
 
-    /** @param mayReturn whether nothing is in doubt */
-    void onTick(Case now, boolean mayReturn, Supplier<List<Copy>> copies, long nowMs) {
+    /**
+     * @param mayReturn whether nothing is in doubt
+     * @param acknowledgesAlone whether its leaders may be acknowledging uncommitted records at this moment. They then
+     *     stop that one tick before the decision, which would miss such a record
+     */
+    void onTick(Case now, boolean mayReturn, boolean acknowledgesAlone, Supplier<List<Copy>> copies, long nowMs) {
         boolean isTroubled = now.trouble() != Trouble.NONE;
         if (isTroubled) {
             troubledAtMs = nowMs;
@@ -71,6 +76,8 @@ final class Handover {
         neededBy = null;
         awaitsReplication = false;
         hasJustGivenUp = false;
+        boolean mayDecide = isAboutToGiveUp || !acknowledgesAlone;
+        isAboutToGiveUp = false;
         boolean wasAway = isAway();
         if (!isTroubled && mayReturn && nowMs - troubledAtMs >= wait.waitMs(nowMs)) {
             wantsFence = false;
@@ -78,7 +85,7 @@ final class Handover {
         } else if (wantsFence) {
             wantsFence = copies.get().stream().noneMatch(copy -> isWantedBack(copy, now));
         } else if (wasAway || isTroubled) {
-            giveUp(now, copies.get(), nowMs);
+            giveUp(now, copies.get(), mayDecide, nowMs);
         }
         if (wasAway && !isAway()) {
             wait.onReturn(nowMs);
@@ -89,7 +96,7 @@ final class Handover {
         }
     }
 
-    private void giveUp(Case now, List<Copy> copies, long nowMs) {
+    private void giveUp(Case now, List<Copy> copies, boolean mayDecide, long nowMs) {
         List<Copy> needed = copies.stream()
                 .filter(copy -> now.isOfBroker() || now.affects().test(copy))
                 .filter(copy -> canServe(copy) && !now.mayGo(copy))
@@ -99,7 +106,8 @@ final class Handover {
         awaitsReplication =
                 now.trouble() != Trouble.UNREACHED && needed.stream().anyMatch(now.isSpared());
         if (now.isOfBroker() && givenUp.isEmpty() && neededBy == null) {
-            wantsFence = !copies.isEmpty();
+            wantsFence = !copies.isEmpty() && mayDecide;
+            isAboutToGiveUp = !copies.isEmpty() && !mayDecide;
             return;
         }
         boolean mayAdd = nowMs - untroubledAtMs > SINGLE_AFTER_MS;
@@ -112,6 +120,7 @@ final class Handover {
                 next.add(copy.partition());
             }
         }
+        isAboutToGiveUp = !mayDecide && next.retainAll(givenUp);
         hasJustGivenUp = !givenUp.containsAll(next);
         givenUp = Set.copyOf(next);
     }
@@ -140,6 +149,7 @@ final class Handover {
      */
     boolean isLeaving(ControllerContact controller, long nowMs) {
         return awaitsReplication
+                || isAboutToGiveUp
                 || hasJustGivenUp
                 || (isAway() && !(isOut(controller, nowMs) && controller.hasTakenOut()));
     }

@@ -7,8 +7,8 @@ import java.util.Set;
  *
  * @param isWell whether it could take over the work of another broker
  * @param hasHandedOver whether it has given up some or all of its replicas
- * @param hasUnreplicatedWrites whether clients write to it with {@code acks=1} or 0. A successor would lack their last
- *     records
+ * @param hasUnreplicatedWrites whether it may acknowledge records that a successor would lack; see
+ *     {@link UnreplicatedWrites}
  * @param unreachable the brokers that it should replicate with, and cannot
  */
 public record HealthReport(

@@ -8,8 +8,8 @@ final class HeartbeatGaps {
     /** The broker may always be silent for this time: after two seconds without a network, it needs a new connection. */
     static final long MIN_SILENCE_MS = 3_500;
 
-    /** The same if the network is known to work. */
-    private static final long MIN_PAUSE_MS = 3_000;
+    /** After so long, a broker has missed a heartbeat, whatever its gaps have been. */
+    private static final long MAX_OVERDUE_MS = 3_000;
 
     /** The broker may be silent for this many times the longest gap. */
     static final int FACTOR = 4;
@@ -50,12 +50,11 @@ final class HeartbeatGaps {
 
     /** A broker that is silent for this time has missed a heartbeat. One long gap does not delay a restart much. */
     long overdueMs() {
-        return Math.min(2 * Math.max(longestMs, longestInPreviousPeriodMs), Math.max(MIN_PAUSE_MS, 2 * expectedMs));
+        return Math.min(2 * Math.max(longestMs, longestInPreviousPeriodMs), Math.max(MAX_OVERDUE_MS, 2 * expectedMs));
     }
 
     /** If the broker is silent for longer, it is frozen or disconnected. */
-    long maxSilenceMs(boolean networkWorks) {
-        return Math.max(
-                networkWorks ? MIN_PAUSE_MS : MIN_SILENCE_MS, FACTOR * Math.max(longestMs, longestInPreviousPeriodMs));
+    long maxSilenceMs() {
+        return Math.max(MIN_SILENCE_MS, FACTOR * Math.max(longestMs, longestInPreviousPeriodMs));
     }
 }

@@ -138,11 +138,13 @@ final class LeadershipDoubt {
         if (hasMovedOn(signs, nowMs)) {
             return true;
         }
-        // If a partition needs this broker, the controller waits for the end of its session.
+        // If a partition needs this broker, or its acknowledged records, the controller waits for the end of its
+        // session.
         return expected.stream().anyMatch(link -> !link.hasLeft())
                 && (isCutOff
                         || nowMs - hadControllerAtMs >= sessionTimeoutMs
                         || (expected.size() > 1
+                                && !signs.hasUnreplicatedWrites()
                                 && copies.get().stream()
                                         .allMatch(copy -> copy.isSparedWith(
                                                 copy.othersInSync().size()))));

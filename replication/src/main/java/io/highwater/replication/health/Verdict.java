@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param returnAfterMs for how long the trouble must be over before the broker returns
  * @param silentFollowers those that its leaders take out of the ISR, where they can be spared
  * @param service what its clients get
+ * @param mayBeFencedEarly whether the controller may do so while the broker runs; see {@link UnreplicatedWrites}
  * @param closesListeners whether all connections are ended and refused, also those of other brokers
  * @param resigns whether its node is to stop being the active controller now
  * @param report for the controller
@@ -28,6 +29,7 @@ public record Verdict(
         long returnAfterMs,
         Set<Integer> silentFollowers,
         ServiceLevel service,
+        boolean mayBeFencedEarly,
         boolean closesListeners,
         boolean resigns,
         HealthReport report) {
@@ -41,6 +43,7 @@ public record Verdict(
             0,
             Set.of(),
             ServiceLevel.FULL,
+            false,
             false,
             false,
             HealthReport.NO_TROUBLE);

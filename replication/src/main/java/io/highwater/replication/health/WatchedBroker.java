@@ -53,14 +53,7 @@ final class WatchedBroker {
     /** Whether it has closed the connection of its last heartbeat in order. */
     boolean hasClosed;
 
-    /** Whether this node has knocked since its last heartbeat. */
-    boolean wasKnockedAt;
-
-    /** Whether its latest report says so; see {@link HealthReport}. */
-    boolean hasUnreplicatedWrites;
-
-    /** Whether its machine has accepted that connection, and its process has not noticed. */
-    boolean isFrozen;
+    Writes writes = Writes.UNKNOWN;
 
     /** When its silence is weighed again, if that has not led to its fencing. */
     long sparedUntilMs = NONE;
@@ -89,6 +82,13 @@ final class WatchedBroker {
     /** From when on it has missed a heartbeat. */
     long overdueAtMs() {
         return lastHeartbeatMs + gaps.overdueMs();
+    }
+
+    /** What its latest {@link HealthReport} says. A broker of Kafka sends none. */
+    enum Writes {
+        UNKNOWN,
+        REPLICATED,
+        UNREPLICATED
     }
 
     /** The result of the connection attempts so far. */

@@ -170,7 +170,12 @@ class BrokerHealthTest {
         assertThat(verdict.service()).isEqualTo(ServiceLevel.HOLDS_ACKNOWLEDGEMENTS);
         assertThat(health.wantsConfirmation(nowMs - 100)).isFalse();
 
-        assertThat(health.onTick(signs, () -> List.of(copy), true, nowMs).wantsFence())
+        verdict = health.onTick(signs, () -> List.of(copy), true, nowMs);
+        assertThat(verdict.service()).isEqualTo(ServiceLevel.HOLDS_ACKNOWLEDGEMENTS);
+        assertThat(verdict.wantsFence())
+                .as("before a whole tick without acknowledgements")
+                .isFalse();
+        assertThat(health.onTick(signs, () -> List.of(copy), true, nowMs + 100).wantsFence())
                 .isTrue();
     }
 
@@ -260,7 +265,7 @@ class BrokerHealthTest {
     }
 
     private Verdict after(long ms, Link second, Link third, boolean hasController, Reports reports) {
-        ControllerContact controller = new ControllerContact(hasController, false, isNeededVoter, false, true);
+        ControllerContact controller = new ControllerContact(hasController, false, isNeededVoter, false, true, true);
         Signs signs = new Signs(
                 DiskHealth.State.WELL, false, Map.of(2, second, 3, third), Set.of(), false, controller, reports);
         Verdict verdict = Verdict.WELL;

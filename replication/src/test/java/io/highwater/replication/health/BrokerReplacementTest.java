@@ -53,6 +53,7 @@ class BrokerReplacementTest {
     @Test
     void aFrozenBrokerIsFencedButKeepsItsSessionUntilTheTimeout() {
         isComplainedOf = true;
+        detector.onCheck(true, Map.of(), id -> false, nowMs);
         heartbeat();
 
         pass(10_000);
@@ -114,6 +115,7 @@ class BrokerReplacementTest {
 
     private void heartbeat() {
         perform(detector.onHeartbeat(brokerId, EPOCH, "connection", nowMs));
+        detector.onReport(brokerId, HealthReport.NO_TROUBLE);
     }
 
     private void closeConnection() {

@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.highwater.replication.health.FencingEffect.ConnectTo;
 import io.highwater.replication.health.FencingEffect.Dismiss;
 import io.highwater.replication.health.FencingEffect.Fence;
-import io.highwater.replication.health.FencingEffect.Knock;
 import io.highwater.replication.health.FencingEffect.Outcome;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -224,6 +223,7 @@ class FailureDetectorTest {
     @Test
     void failedFencingIsTriedAgainWhenTheBrokerStaysSilent() {
         Fence fence = fence();
+        detector.onReport(BROKER, HealthReport.NO_TROUBLE);
         detector.onFencingFailed(fence, nowMs);
 
         pass(8_001);
@@ -238,22 +238,6 @@ class FailureDetectorTest {
                 .doesNotHaveAnyElementsOfTypes(Fence.class);
         assertThat(withHeartbeats.onCheck(true, Map.of(BROKER, EPOCH), id -> true, nowMs + 3_501))
                 .containsExactly(new Fence(BROKER, EPOCH, SuspicionCause.FROZEN, 3_501, 9_000 - 3_501));
-    }
-
-    @ParameterizedTest
-    @CsvSource({"false, 3001", "true, 3601"})
-    void aBrokerThatDoesNotNoticeAKnockIsFencedSoonerUnlessAHeartbeatFollows(boolean hasHeartbeat, long afterMs) {
-        FailureDetector withHeartbeats = heartbeatsEvery(700);
-        long knockMs = nowMs + 3_001 - Knock.WAIT_MS;
-        assertThat(withHeartbeats.nextAttemptMs()).isEqualTo(knockMs);
-        Knock knock = only(Knock.class, withHeartbeats.onCheck(true, Map.of(BROKER, EPOCH), id -> true, knockMs));
-        if (hasHeartbeat) {
-            withHeartbeats.onHeartbeat(BROKER, EPOCH, "connection", nowMs + 100);
-        }
-
-        withHeartbeats.onFrozen(knock);
-
-        assertThat(withHeartbeats.nextFencingMs()).isEqualTo(nowMs + afterMs);
     }
 
     @Test
@@ -274,6 +258,7 @@ class FailureDetectorTest {
         successor.onCheck(true, unfenced, id -> true, nowMs);
 
         successor.onHeartbeat(BROKER, EPOCH, "connection", nowMs + 100);
+        successor.onReport(BROKER, HealthReport.NO_TROUBLE);
 
         assertThat(successor.nextFencingMs()).isEqualTo(nowMs + fencedAfterMs);
     }
@@ -296,6 +281,7 @@ class FailureDetectorTest {
             pass(intervalMs);
             withHeartbeats.onHeartbeat(BROKER, EPOCH, "connection", nowMs);
         }
+        withHeartbeats.onReport(BROKER, HealthReport.NO_TROUBLE);
         return withHeartbeats;
     }
 
@@ -366,20 +352,45 @@ class FailureDetectorTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"700, true", "700, false", "2000, true", "2000, false"})
-    void aSilentBrokerWithUnreplicatedWritesKeepsItsSessionOnlyIfItIsFrozen(int heartbeatMs, boolean isFrozen) {
-        FailureDetector watching = heartbeatsEvery(heartbeatMs);
-        watching.onReport(BROKER, new HealthReport(true, false, true, Set.of()));
-        List<FencingEffect> effects = new ArrayList<>();
-
-        for (long silentMs = 0; silentMs < 9_000; silentMs += Knock.WAIT_MS) {
-            effects.stream()
-                    .filter(each -> isFrozen && each instanceof Knock)
-                    .forEach(knock -> watching.onFrozen((Knock) knock));
-            effects.addAll(watching.onCheck(true, Map.of(BROKER, EPOCH), id -> true, nowMs + silentMs));
+    @CsvSource({"true, false", "true, true", "false, false", "false, true"})
+    void aSilentBrokerKeepsItsSessionIfItHasUnreplicatedWrites(boolean hasSuchWrites, boolean hasClosed) {
+        FailureDetector watching = heartbeatsEvery(700);
+        watching.onReport(BROKER, new HealthReport(true, false, hasSuchWrites, Set.of()));
+        if (hasClosed) {
+            watching.onConnectionEnded(BROKER, "connection", nowMs);
         }
 
-        assertThat(effects).filteredOn(Fence.class::isInstance).hasSize(isFrozen ? 0 : 1);
+        assertThat(watching.onCheck(true, Map.of(BROKER, EPOCH), id -> true, nowMs + 8_999))
+                .filteredOn(Fence.class::isInstance)
+                .hasSize(hasSuchWrites ? 0 : 1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, false, true", "true, true, false", "false, false, false"})
+    void aNewControllerTrustsOnlyTheReportThatItsPredecessorHasPassedOnOfItself(
+            boolean wasController, boolean hasSuchWrites, boolean isFenced) {
+        active = false;
+        assertThat(check()).isEmpty();
+        detector.onLeaderContact(wasController ? BROKER : 3, nowMs, false);
+        detector.onReport(BROKER, new HealthReport(true, false, hasSuchWrites, Set.of()));
+        active = true;
+        pass(2_000);
+
+        assertThat(check()).isEmpty();
+        assertThat(detector.nextFencingMs() < FailureDetector.NEVER).isEqualTo(isFenced);
+    }
+
+    /** A firewall that resets and refuses connections looks the same to the next controller. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFormerControllerWithUnreplicatedWritesIsNotTakenForDead(boolean hasSuchWrites) {
+        active = false;
+        assertThat(check()).isEmpty();
+        detector.onLeaderContact(BROKER, nowMs, true);
+        detector.onReport(BROKER, new HealthReport(true, false, hasSuchWrites, Set.of()));
+        active = true;
+
+        assertThat(check()).filteredOn(ConnectTo.class::isInstance).hasSize(hasSuchWrites ? 0 : 1);
     }
 
     @Test

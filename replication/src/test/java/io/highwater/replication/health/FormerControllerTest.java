@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.highwater.replication.health.FencingEffect.Fence;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -14,6 +15,11 @@ class FormerControllerTest {
     private static final Map<Integer, Long> UNFENCED = Map.of(2, 20L, 3, 30L);
 
     private final FailureDetector detector = new FailureDetector(new FencingSettings(1, 200, 700, 9_000));
+
+    @BeforeEach
+    void learnOfTheBrokers() {
+        detector.onCheck(false, UNFENCED, id -> true, -700_000);
+    }
 
     @ParameterizedTest
     @CsvSource({"100, 3501", "2100, 3501", "2900, 3601", "60000, 60701"})
@@ -84,6 +90,7 @@ class FormerControllerTest {
 
     private List<Integer> fencedAt(long nowMs) {
         detector.onLeaderContact(2, 0, false);
+        detector.onReport(2, HealthReport.NO_TROUBLE);
         return detector.onCheck(true, UNFENCED, id -> true, nowMs).stream()
                 .filter(Fence.class::isInstance)
                 .map(effect -> ((Fence) effect).brokerId())

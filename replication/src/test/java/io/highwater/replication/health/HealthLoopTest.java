@@ -72,7 +72,7 @@ class HealthLoopTest {
 
         @Override
         public ControllerContact controller() {
-            return new ControllerContact(hasController, false, false, false, true);
+            return new ControllerContact(hasController, false, false, false, true, true);
         }
 
         @Override

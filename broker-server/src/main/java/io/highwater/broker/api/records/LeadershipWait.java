@@ -58,8 +58,12 @@ final class LeadershipWait {
             return Future.succeededFuture();
         }
         Promise<Void> done = Promise.promise();
-        poll(awaited, delays.nowNanos(), Math.min(MAX_MS, body.timeoutMs() / 2), 0, done);
+        poll(awaited, delays.nowNanos(), limitMs(body), 0, done);
         return done.future();
+    }
+
+    static long limitMs(ProduceRequestData body) {
+        return Math.min(MAX_MS, body.timeoutMs() / 2);
     }
 
     private void poll(Queue<PartitionView> awaited, long startNanos, long limitMs, int polls, Promise<Void> done) {

@@ -10,6 +10,7 @@ import io.highwater.broker.partition.AppendOutcome;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.replicas.PartitionLookup;
 import io.highwater.broker.replicas.Partitions;
+import io.highwater.broker.replicas.UnconfirmedWrites;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.storage.validation.ValidationBudget;
 import io.vertx.core.Future;
@@ -36,8 +37,9 @@ import org.jspecify.annotations.Nullable;
  * connection), 1 when the leader has it, -1 when all in-sync replicas have it or {@code timeoutMs} has passed. v7:
  * zstd. v8: which records are to blame. v10: where the leader is now. v13: topic ids instead of names. Hot.
  *
- * <p>A request first waits for partitions that this broker is about to lead, see {@link LeadershipWait}. The records of
- * a transaction then wait until its coordinator has confirmed their partitions, see {@link TransactionCheck}.
+ * <p>A request first waits for partitions that this broker is about to lead, see {@link LeadershipWait}, or may have
+ * lost, see {@link DoubtWait}. The records of a transaction then wait until its coordinator has confirmed their
+ * partitions, see {@link TransactionCheck}. If a leader changes after the append, see {@link UnconfirmedWrites}.
  *
  * <p>Records are checked on the event loop as long as that is quick. Where it is not (a small compressed batch may hold
  * gigabytes), or a log needs new files, a worker goes on with the request, batch by batch.
@@ -58,6 +60,8 @@ final class ProduceHandler implements ApiHandler<ProduceRequestData> {
     private final TransactionCheck transactions;
     private final ProducerAdmission admission;
     private final LeadershipWait leadership;
+    private final DoubtWait doubt;
+    private final UnconfirmedWrites unconfirmed;
     private final RefusedBatches refusedBatches = new RefusedBatches();
 
     /**
@@ -72,7 +76,10 @@ final class ProduceHandler implements ApiHandler<ProduceRequestData> {
             Executor workers,
             TransactionCheck transactions,
             ProducerAdmission admission,
+            UnconfirmedWrites unconfirmed,
             Delays delays) {
+        this.doubt = new DoubtWait(partitions, delays);
+        this.unconfirmed = unconfirmed;
         this.leadership = new LeadershipWait(partitions, delays);
         this.admission = admission;
         this.transactions = transactions;
@@ -145,7 +152,7 @@ final class ProduceHandler implements ApiHandler<ProduceRequestData> {
         Future<Void> prepare() {
             Future<Void> leading = leadership.of(body, access);
             if (!ProducedBatch.isTransactional(body)) {
-                return leading;
+                return leading.isComplete() ? doubt.of(body, access) : leading.compose(leads -> doubt.of(body, access));
             }
             if (leading.isComplete()) {
                 return checkTransaction();
@@ -316,7 +323,12 @@ final class ProduceHandler implements ApiHandler<ProduceRequestData> {
             return refused(StateLimit.ERROR, noRoom);
         }
         long guard = appends.checked.guard(partition.topicPartition());
-        return partition.leaderSide().produce(records, guard, body.acks(), body.timeoutMs(), work);
+        boolean isDoubledByRetry = body.acks() != 0 && !ProducedBatch.hasProducer(records);
+        Future<AppendOutcome> outcome =
+                partition.leaderSide().produce(records, guard, body.acks(), body.timeoutMs(), work);
+        return isDoubledByRetry
+                ? unconfirmed.follow(partition, outcome, request.arrivalNanos(), body.timeoutMs())
+                : outcome;
     }
 
     private static Future<AppendOutcome> refused(Errors error, @Nullable String message) {

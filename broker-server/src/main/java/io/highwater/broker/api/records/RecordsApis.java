@@ -11,6 +11,7 @@ import io.highwater.broker.inspection.HealthAnswer;
 import io.highwater.broker.limits.StateLimit;
 import io.highwater.broker.replicas.MovePauses;
 import io.highwater.broker.replicas.Partitions;
+import io.highwater.broker.replicas.UnconfirmedWrites;
 import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.access.Access;
@@ -73,6 +74,7 @@ public final class RecordsApis {
             StateLimit limit,
             TransactionServices transactions,
             Supplier<HealthAnswer> health,
+            UnconfirmedWrites unconfirmed,
             Delays delays) {
         PartitionsPerRequest named = new PartitionsPerRequest(image);
         ProducerAdmission admission = new ProducerAdmission(limit, partitions::hosted, Clock.SYSTEM::monotonicMs);
@@ -93,6 +95,7 @@ public final class RecordsApis {
                                         new TransactionCheck(
                                                 partitions, transactions.verifier(), transactions.verifies()),
                                         admission,
+                                        unconfirmed,
                                         delays)))
                 .handle(
                         ApiKeys.LIST_OFFSETS,

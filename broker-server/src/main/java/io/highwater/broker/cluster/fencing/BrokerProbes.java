@@ -87,17 +87,6 @@ final class BrokerProbes implements AutoCloseable {
         return outcome.future();
     }
 
-    /** See {@link ListenerProbe#isFrozen}. */
-    Future<Boolean> isFrozen(BrokerView broker, long waitMs) {
-        ProbedListeners listeners = of(broker);
-        List<String> deciding = listeners.deciding();
-        if (deciding.isEmpty()) {
-            return Future.succeededFuture(false);
-        }
-        Endpoint endpoint = listeners.endpoint(deciding.get(0));
-        return probe.isFrozen(endpoint.host(), endpoint.port(), waitMs);
-    }
-
     /** Forgets former registrations, and updates {@link #conditions}. */
     void onTick(ClusterImage image, int activeController) {
         brokers.entrySet().removeIf(each -> !each.getValue().isOf(image.broker(each.getKey())));

@@ -19,7 +19,6 @@ import io.highwater.replication.health.FencingEffect.ConnectTo;
 import io.highwater.replication.health.FencingEffect.Dismiss;
 import io.highwater.replication.health.FencingEffect.EndSession;
 import io.highwater.replication.health.FencingEffect.Fence;
-import io.highwater.replication.health.FencingEffect.Knock;
 import io.highwater.replication.health.FencingEffect.Outcome;
 import io.highwater.replication.health.FencingSettings;
 import io.highwater.replication.health.HealthReport;
@@ -226,20 +225,6 @@ final class EarlyFencing implements AutoCloseable, FencingEffect.Performer {
                     clock.monotonicMs()));
             check();
         }));
-    }
-
-    @Override
-    public void perform(Knock knock) {
-        BrokerView broker = controlPlane.image().broker(knock.brokerId());
-        if (broker != null) {
-            probes.isFrozen(broker, Knock.WAIT_MS)
-                    .onSuccess(isFrozen -> context.runOnContext(onLoop -> {
-                        if (isFrozen) {
-                            detector.onFrozen(knock);
-                            check();
-                        }
-                    }));
-        }
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.highwater.broker.replicas.fetcher;
 
 import io.highwater.broker.limits.quota.ReplicationThrottle;
 import io.highwater.broker.partition.FetcherAction;
+import io.highwater.broker.peer.LeaderAnswers;
 import io.highwater.broker.time.Clock;
 import io.highwater.replication.FetchPosition;
 import io.vertx.core.Future;

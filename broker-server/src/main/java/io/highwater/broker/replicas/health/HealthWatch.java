@@ -25,6 +25,7 @@ import io.vertx.core.Future;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -48,6 +49,8 @@ public final class HealthWatch implements LocalBroker, AutoCloseable {
     private final HealthLog log;
     private @Nullable Repeater thread;
     private Consumer<Boolean> turnClientsAway = away -> {};
+    private Runnable disconnectClients = () -> {};
+    private CompletableFuture<?> reported = new CompletableFuture<>();
     private @Nullable ClusterImage lastImage;
 
     /**
@@ -86,8 +89,10 @@ public final class HealthWatch implements LocalBroker, AutoCloseable {
      * Starts the threads.
      *
      * @param newTurnClientsAway ends and refuses connections without their event loops, or stops that
+     * @param newDisconnectClients ends the open connections whose clients lose and duplicate nothing by that
      */
-    public void start(Consumer<Boolean> newTurnClientsAway) {
+    public void start(Consumer<Boolean> newTurnClientsAway, Runnable newDisconnectClients) {
+        disconnectClients = newDisconnectClients;
         turnClientsAway = newTurnClientsAway;
         disks.start();
         report(Verdict.WELL);
@@ -95,6 +100,11 @@ public final class HealthWatch implements LocalBroker, AutoCloseable {
         HealthLoop loop = new HealthLoop(nodeId, sessionTimeoutMs, this, own.links(), Clock.SYSTEM.monotonicMs());
         thread = new Repeater("highwater-health-watch", () -> onTick(loop), () -> {});
         thread.start();
+    }
+
+    /** From now on, the leaders of this broker acknowledge nothing that their successors could lack. Any thread. */
+    public void onStopping() {
+        own.onStopping();
     }
 
     @Override
@@ -153,7 +163,8 @@ public final class HealthWatch implements LocalBroker, AutoCloseable {
                 controlPlane.isActiveController(),
                 !isReachable && controlPlane.isNeededForQuorum(),
                 controlPlane.lifecycle().fenced(),
-                replicas.areOut());
+                replicas.areOut(),
+                reported.isDone());
     }
 
     @Override
@@ -205,6 +216,9 @@ public final class HealthWatch implements LocalBroker, AutoCloseable {
         }
         replicas.giveUp(verdict.givenUp(), verdict.pausesGivenUp(), nowMs);
         turnClientsAway.accept(verdict.closesListeners());
+        if (verdict.sendsClientsAway() && !before.sendsClientsAway()) {
+            disconnectClients.run(); // waiting requests end with their connections
+        }
         if (verdict.resigns()) {
             controlPlane.resign();
         }
@@ -212,6 +226,9 @@ public final class HealthWatch implements LocalBroker, AutoCloseable {
 
     private void report(Verdict verdict) {
         controlPlane.lifecycle().attach(HealthFields.write(new Reports(Map.of(nodeId, verdict.report()))));
+        if (verdict.report().hasUnreplicatedWrites()) {
+            reported = controlPlane.lifecycle().renewSession().toCompletableFuture();
+        }
     }
 
     @Override

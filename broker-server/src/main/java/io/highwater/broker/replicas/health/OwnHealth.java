@@ -25,11 +25,16 @@ public final class OwnHealth implements Membership {
     /** A broker flaps if it has had this many recent setbacks. */
     private static final int FLAPS_FROM = 3;
 
+    /** Long enough to learn of the successors, and of the outcome of the writes that were waiting. */
+    private static final long RECENT_DOUBT_MS = 10_000;
+
     private final ControlPlane controlPlane;
     private final Supplier<List<Integer>> refusingBrokers;
     private final Membership registered;
     private final FollowerLinks links = new FollowerLinks();
     private final BrokerHistory history = new BrokerHistory(BrokerHistory.FIRST_WAIT_MS);
+    private volatile boolean isStopping;
+    private volatile long recentDoubtUntilMs = Long.MIN_VALUE;
     private volatile Latest latest = new Latest(Verdict.WELL, Long.MAX_VALUE, Set.of(), null);
 
     /**
@@ -57,7 +62,15 @@ public final class OwnHealth implements Membership {
     }
 
     void set(Latest now) {
+        long nowMs = Clock.SYSTEM.monotonicMs();
+        if (mayBeReplaced(nowMs)) {
+            recentDoubtUntilMs = nowMs + RECENT_DOUBT_MS;
+        }
         latest = now;
+    }
+
+    void onStopping() {
+        isStopping = true;
     }
 
     /** Records the progress of followers. */
@@ -128,6 +141,12 @@ public final class OwnHealth implements Membership {
         return history.setbacks(brokerId, nowMs) >= FLAPS_FROM && !history.isSteady(brokerId, nowMs);
     }
 
+    /** Whether it {@link #mayBeReplaced}, or that was so a moment ago. Hot. */
+    public boolean wasInDoubt() {
+        long nowMs = Clock.SYSTEM.monotonicMs();
+        return nowMs < recentDoubtUntilMs || mayBeReplaced(nowMs);
+    }
+
     /** Why a client's request is to close its connection; null if it is served. Hot. */
     public @Nullable String whyClientsMustLeave() {
         Latest now = latest;
@@ -158,6 +177,21 @@ public final class OwnHealth implements Membership {
     @Override
     public boolean mayBeReplaced(long nowMs) {
         return nowMs >= latest.leaseEndMs();
+    }
+
+    @Override
+    public boolean mayBeFencedEarly() {
+        return latest.verdict().mayBeFencedEarly();
+    }
+
+    @Override
+    public boolean isStopping() {
+        return isStopping;
+    }
+
+    @Override
+    public boolean isLate(int brokerId, long nowMs) {
+        return links.isOverdue(brokerId, nowMs);
     }
 
     @Override

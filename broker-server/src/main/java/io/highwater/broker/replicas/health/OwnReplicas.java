@@ -53,18 +53,21 @@ final class OwnReplicas {
         Set<Integer> followers = new HashSet<>();
         Set<Integer> returning = new HashSet<>();
         long writtenAtMs = 0;
+        boolean hasUncommittedAcks = false;
         for (Partition partition : partitions.hosted()) {
             Assignment assignment = partition.assignment();
             if (partition.role().leading() && !partition.isGone()) {
                 followers.addAll(assignment.inSync());
                 AcksSeen acks = partition.leaderSide().acksSeen();
                 writtenAtMs = Math.max(writtenAtMs, Math.max(acks.leaderAtMs(), acks.noneAtMs()));
+                hasUncommittedAcks |= partition.leaderSide().hasUncommittedAcks();
             }
             if (assignment.preferredLeader() != partition.role().leaderId()) {
                 returning.add(assignment.preferredLeader());
             }
         }
-        return new LocalBroker.Overview(followers, returning, wallMs - writtenAtMs < UNREPLICATED_WRITES_MS);
+        return new LocalBroker.Overview(
+                followers, returning, hasUncommittedAcks || wallMs - writtenAtMs < UNREPLICATED_WRITES_MS);
     }
 
     /** @param mayGoAlone false if single replicas are to stay */

@@ -69,6 +69,12 @@ class ColdAppendsTest {
                 () -> true);
         ProducerAdmission admission = new ProducerAdmission(new StateLimit(1, () -> 0), List::of, () -> 0);
         return new ProduceHandler(
-                node.partitions, node::image, Runnable::run, transactions, admission, new SteppedDelays());
+                node.partitions,
+                node::image,
+                Runnable::run,
+                transactions,
+                admission,
+                NoPeers.unconfirmedWrites(node),
+                new SteppedDelays());
     }
 }

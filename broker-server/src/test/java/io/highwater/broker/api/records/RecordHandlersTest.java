@@ -169,7 +169,14 @@ class RecordHandlersTest {
     void aWorkerLeavesOutRecordsOfAClientThatHasGoneUnlessItWantedNoAnswer(short acks, int appended) {
         Promise<Void> closed = Promise.promise();
         ProduceRequestData body = produce(acks, topic.id(), bomb());
-        var unused = new ProduceHandler(node.partitions, node::image, workers::add, transactions(), admission, delays)
+        var unused = new ProduceHandler(
+                        node.partitions,
+                        node::image,
+                        workers::add,
+                        transactions(),
+                        admission,
+                        NoPeers.unconfirmedWrites(node),
+                        delays)
                 .handle(request(ApiKeys.PRODUCE, 13, body, "1", closed.future()), body);
 
         closed.complete();
@@ -288,8 +295,14 @@ class RecordHandlersTest {
         TopicView payroll = node.create("payroll", 1);
         ProduceRequestData body = produce(ALL, topic.id(), bomb());
         body.topicData().add(new TopicProduceData().setTopicId(payroll.id()).setPartitionData(List.of(part(0, "a"))));
-        ProduceHandler handler =
-                new ProduceHandler(node.partitions, image::get, workers::add, transactions(), admission, delays);
+        ProduceHandler handler = new ProduceHandler(
+                node.partitions,
+                image::get,
+                workers::add,
+                transactions(),
+                admission,
+                NoPeers.unconfirmedWrites(node),
+                delays);
         var request = request(
                 ApiKeys.PRODUCE,
                 13,
@@ -308,7 +321,14 @@ class RecordHandlersTest {
     void theZeroTopicIdIsAnUnknownIdEvenWithoutRights() {
         ProduceRequestData body = produce(ALL, Uuid.ZERO_UUID, part(0, "a"));
 
-        var response = new ProduceHandler(node.partitions, node::image, workers::add, transactions(), admission, delays)
+        var response = new ProduceHandler(
+                        node.partitions,
+                        node::image,
+                        workers::add,
+                        transactions(),
+                        admission,
+                        NoPeers.unconfirmedWrites(node),
+                        delays)
                 .handle(request(ApiKeys.PRODUCE, 13, body, Requests.allowing(access -> false)), body);
 
         assertThat(errorsAfterWorkers(response)).containsExactly(Errors.UNKNOWN_TOPIC_ID);
@@ -344,7 +364,14 @@ class RecordHandlersTest {
                 },
                 () -> true);
 
-        var response = new ProduceHandler(node.partitions, node::image, workers::add, check, admission, delays)
+        var response = new ProduceHandler(
+                        node.partitions,
+                        node::image,
+                        workers::add,
+                        check,
+                        admission,
+                        NoPeers.unconfirmedWrites(node),
+                        delays)
                 .handle(request(ApiKeys.PRODUCE, 13, body, Requests.allowing(access -> false)), body);
 
         assertThat(errorsAfterWorkers(response)).containsExactly(Errors.TOPIC_AUTHORIZATION_FAILED);
@@ -358,7 +385,14 @@ class RecordHandlersTest {
                 node.partitions, (id, producerId, epoch, partitions, adds) -> verified.future(), () -> true);
         ProduceRequestData body =
                 produce(ALL, topic.id(), transactional(0), transactional(1)).setTransactionalId("t");
-        var response = new ProduceHandler(node.partitions, node::image, workers::add, check, admission, delays)
+        var response = new ProduceHandler(
+                        node.partitions,
+                        node::image,
+                        workers::add,
+                        check,
+                        admission,
+                        NoPeers.unconfirmedWrites(node),
+                        delays)
                 .handle(request(ApiKeys.PRODUCE, 13, body), body);
 
         node.change(TestNode.view("orders", topic.id(), 1, 5, 2, 1, List.of(1), Uuid.ZERO_UUID));
@@ -642,7 +676,13 @@ class RecordHandlersTest {
                 node.partitions, (id, producerId, epoch, partitions, adds) -> question.future(), () -> true);
 
         Future<@Nullable ApiMessage> answer = new ProduceHandler(
-                        node.partitions, node::image, workers::add, check, admission, delays)
+                        node.partitions,
+                        node::image,
+                        workers::add,
+                        check,
+                        admission,
+                        NoPeers.unconfirmedWrites(node),
+                        delays)
                 .handle(request(ApiKeys.PRODUCE, 13, body), body);
         assertThat(answer.isComplete()).isFalse();
         question.fail("a bug");
@@ -707,7 +747,14 @@ class RecordHandlersTest {
     }
 
     private Future<@Nullable ApiMessage> handleProduce(int version, ProduceRequestData body) {
-        return new ProduceHandler(node.partitions, node::image, workers::add, transactions(), admission, delays)
+        return new ProduceHandler(
+                        node.partitions,
+                        node::image,
+                        workers::add,
+                        transactions(),
+                        admission,
+                        NoPeers.unconfirmedWrites(node),
+                        delays)
                 .handle(request(ApiKeys.PRODUCE, version, body), body);
     }
 

@@ -46,7 +46,14 @@ class UnknownProducerTest {
                 node.partitions,
                 (id, producerId, epoch, partitions, adds) -> Future.failedFuture("no transactions"),
                 () -> true);
-        handler = new ProduceHandler(node.partitions, node::image, Runnable::run, transactions, admission, delays);
+        handler = new ProduceHandler(
+                node.partitions,
+                node::image,
+                Runnable::run,
+                transactions,
+                admission,
+                NoPeers.unconfirmedWrites(node),
+                delays);
     }
 
     @AfterEach

@@ -71,7 +71,14 @@ class WritesAheadOfRolesTest {
                         partitions.stream().collect(Collectors.toMap(Function.identity(), each -> Errors.NONE))),
                 () -> true);
         var admission = new ProducerAdmission(new StateLimit(1, () -> 0), List::of, () -> 0);
-        handler = new ProduceHandler(node.partitions, node::image, Runnable::run, transactions, admission, delays);
+        handler = new ProduceHandler(
+                node.partitions,
+                node::image,
+                Runnable::run,
+                transactions,
+                admission,
+                NoPeers.unconfirmedWrites(node),
+                delays);
     }
 
     @AfterEach

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.highwater.broker.disk.DiskWorkers.Lane;
 import io.highwater.broker.partition.FetcherAction;
+import io.highwater.broker.peer.LeaderAnswers;
 import io.highwater.storage.log.FetchedRecords;
 import io.vertx.core.Future;
 import java.lang.reflect.Field;

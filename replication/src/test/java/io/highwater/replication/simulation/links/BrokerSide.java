@@ -168,6 +168,16 @@ final class BrokerSide implements Membership {
     }
 
     @Override
+    public boolean mayBeFencedEarly() {
+        return watch.verdict().mayBeFencedEarly();
+    }
+
+    @Override
+    public boolean isLate(int brokerId, long nowMs) {
+        return fetches.links.isOverdue(brokerId, nowMs);
+    }
+
+    @Override
     public boolean isCutOff() {
         return watch.verdict().isCutOff();
     }

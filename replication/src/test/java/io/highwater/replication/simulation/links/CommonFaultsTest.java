@@ -78,7 +78,7 @@ class CommonFaultsTest {
 
     private static long lostWithAcksOne(Scenario scenario, boolean isEarly) {
         World world = new World(scenario, isEarly, false);
-        List<Writer> writers = world.startWriters(1);
+        List<Writer> writers = world.startWriters(Writer.Kind.ACKS_ONE);
         Trial.run(scenario, world);
         return writers.stream().mapToLong(Writer::countLost).sum();
     }

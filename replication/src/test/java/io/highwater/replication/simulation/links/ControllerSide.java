@@ -14,7 +14,6 @@ import io.highwater.replication.health.FencingEffect.ConnectTo;
 import io.highwater.replication.health.FencingEffect.Dismiss;
 import io.highwater.replication.health.FencingEffect.EndSession;
 import io.highwater.replication.health.FencingEffect.Fence;
-import io.highwater.replication.health.FencingEffect.Knock;
 import io.highwater.replication.health.FencingEffect.Outcome;
 import io.highwater.replication.health.FencingSettings;
 import io.highwater.replication.health.HealthReport;
@@ -75,6 +74,7 @@ final class ControllerSide implements FencingEffect.Performer {
         if (voter.committed().broker(id).epoch() == beat.epoch()) {
             health.onHeartbeat(id, beat.epoch(), beat.report(), node.nowMs());
             watch(beat, connection);
+            detector.onReport(id, beat.report());
         }
         Metadata next = voter.latest();
         Registered known = next.broker(id);
@@ -91,7 +91,7 @@ final class ControllerSide implements FencingEffect.Performer {
             answeredAtMs = node.nowMs();
             reply.accept(answer.map(isFenced -> new Pulse(
                     isFenced,
-                    reports.complainOf(id) ? reports : Reports.NONE,
+                    reports.complainOf(id) ? reports : reports.only(node.id),
                     voter.committed().offset())));
         });
     }
@@ -183,6 +183,9 @@ final class ControllerSide implements FencingEffect.Performer {
                             id, new Registration(known.epoch(), known.isFenced() ? Presence.AWAY : Presence.SERVES)));
             health.onBrokers(registered, nowMs);
             reports = health.reports(nowMs);
+            if (World.BROKERS.contains(node.id) && !isActive()) {
+                node.broker().session.received().byBroker().forEach(detector::onReport);
+            }
             returnLeaders(nowMs);
             check();
         }
@@ -271,20 +274,6 @@ final class ControllerSide implements FencingEffect.Performer {
         };
         node.dial(connectTo.brokerId(), isAccepted -> end.accept(isAccepted ? Outcome.CONNECTED : Outcome.REFUSED));
         node.later(PROBE_MS, () -> end.accept(Outcome.UNCLEAR));
-    }
-
-    /** No process freezes here, but a hung disk can block the event loop that would notice the knock. */
-    @Override
-    public void perform(Knock knock) {
-        node.dial(knock.brokerId(), isAccepted -> {
-            BrokerSide broker = node.world.node(knock.brokerId()).broker();
-            if (isAccepted && broker.hangs() && !broker.isDoorClosed()) {
-                node.later(Knock.WAIT_MS, () -> {
-                    detector.onFrozen(knock);
-                    check();
-                });
-            }
-        });
     }
 
     @Override

@@ -49,7 +49,10 @@ final class Detectors implements LocalBroker {
 
     @Override
     public Overview overview() {
-        Overview overview = new Overview(new HashSet<>(), new HashSet<>(), false);
+        Overview overview = new Overview(
+                new HashSet<>(),
+                new HashSet<>(),
+                broker.replicas.values().stream().anyMatch(Replica::hasUnreplicatedWrites));
         for (Replica replica : broker.replicas.values()) {
             PartitionRegistration state = replica.state();
             if (state != null && replica.leads()) {
@@ -96,7 +99,8 @@ final class Detectors implements LocalBroker {
                 node.voter.isActive(),
                 false,
                 broker.session.isFenced(),
-                broker.directories.isConfirmed());
+                broker.directories.isConfirmed(),
+                broker.session.hasReported(verdict.report()));
     }
 
     @Override
@@ -157,6 +161,9 @@ final class Detectors implements LocalBroker {
         }
         giveUp(before.givenUp(), nowMs);
         broker.setDoorClosed(verdict.closesListeners());
+        if (verdict.sendsClientsAway() && !before.sendsClientsAway()) {
+            node.world.writers.forEach(idempotent -> idempotent.onDisconnected(node.id));
+        }
         if (verdict.resigns()) {
             node.voter.resign();
         }

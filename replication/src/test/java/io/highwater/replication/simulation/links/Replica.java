@@ -1,5 +1,6 @@
 package io.highwater.replication.simulation.links;
 
+import io.highwater.replication.EpochEnd;
 import io.highwater.replication.FetchPosition;
 import io.highwater.replication.FollowerAction;
 import io.highwater.replication.FollowerReplica;
@@ -11,6 +12,8 @@ import io.highwater.replication.LogBounds;
 import io.highwater.replication.ProposalAnswer;
 import io.highwater.replication.Refusal;
 import io.highwater.replication.ReplicaSettings;
+import io.highwater.replication.WriteFate;
+import io.highwater.replication.WriteWaits;
 import io.highwater.replication.recovery.LocalLog;
 import io.highwater.replication.recovery.RecoveryAction;
 import io.highwater.replication.recovery.ReplicaMetadata;
@@ -29,6 +32,9 @@ import org.jspecify.annotations.Nullable;
 final class Replica {
     private static final long MAX_LAG_MS = 30_000;
     private static final long MAX_BACKOFF_MS = 1_000;
+    private static final long MAX_DOUBT_MS = 10_000;
+    private static final long POLL_MS = 10;
+    private static final long RECENT_MS = 60_000;
     private static final int LOST_IN_CRASH = 3;
 
     final int partition;
@@ -42,6 +48,7 @@ final class Replica {
     private @Nullable PartitionRegistration state;
     private long highWatermark;
     private long acknowledgedOffset;
+    private long acksOneAtMs;
     private long nextLagCheckMs;
     private boolean isPaused;
     private int failures;
@@ -58,7 +65,7 @@ final class Replica {
         }
     }
 
-    private record Parked(long endOffset, int acks, Consumer<Boolean> reply) {}
+    private record Parked(int leaderEpoch, long endOffset, Writer.Kind kind, Consumer<Boolean> reply) {}
 
     /** @param before the same replica in a process that has crashed */
     Replica(Node node, BrokerSide broker, int partition, @Nullable Replica before) {
@@ -168,18 +175,38 @@ final class Replica {
 
     // As the leader.
 
-    void produce(int acks, long number, Consumer<Boolean> reply) {
+    void produce(Writer.Kind kind, long number, Consumer<Boolean> reply) {
+        produceAfterDoubt(kind, number, node.nowMs() + MAX_DOUBT_MS, reply);
+    }
+
+    /** As {@code DoubtWait}. */
+    private void produceAfterDoubt(Writer.Kind kind, long number, long untilMs, Consumer<Boolean> reply) {
+        if (kind == Writer.Kind.IDEMPOTENT
+                || leader == null
+                || !WriteWaits.delaysAppends(
+                        broker, node.id, leader.inSyncReplicas(), leader.minInSyncReplicas(), node.nowMs())) {
+            append(kind, number, reply);
+        } else if (node.nowMs() < untilMs) {
+            node.later(POLL_MS, () -> broker.withDisk(() -> produceAfterDoubt(kind, number, untilMs, reply)));
+        } else {
+            reply.accept(false);
+        }
+    }
+
+    private void append(Writer.Kind kind, long number, Consumer<Boolean> reply) {
+        int acks = kind.acks();
         if (leader == null || broker.isFull() || leader.admit(acks) != null) {
             reply.accept(false);
             return;
         }
+        acksOneAtMs = acks == 1 ? node.nowMs() : acksOneAtMs;
         log.records.add(new Written(leader.leaderEpoch(), number));
         leader.onAppended(log.logEndOffset(), node.nowMs());
         if (acks == 1 && !leader.holdsAcknowledgements(node.nowMs())) {
             acknowledgedOffset = log.logEndOffset();
             reply.accept(true);
         } else {
-            produces.add(new Parked(log.logEndOffset(), acks, reply));
+            produces.add(new Parked(leader.leaderEpoch(), log.logEndOffset(), kind, reply));
         }
         settle(leader, List.of());
     }
@@ -188,9 +215,13 @@ final class Replica {
         return leader != null && acknowledgedOffset > highWatermark;
     }
 
+    boolean hasUnreplicatedWrites() {
+        return hasUncommittedAcks() || (leader != null && node.nowMs() - acksOneAtMs < RECENT_MS);
+    }
+
     private void releaseHeld() {
         for (Parked held : List.copyOf(produces)) {
-            if (held.acks() == 1) {
+            if (held.kind() == Writer.Kind.ACKS_ONE) {
                 produces.remove(held);
                 acknowledgedOffset = Math.max(acknowledgedOffset, held.endOffset());
                 held.reply().accept(true);
@@ -200,7 +231,31 @@ final class Replica {
 
     void failProduces() {
         while (!produces.isEmpty()) {
-            produces.remove().reply().accept(false);
+            Parked write = produces.remove();
+            if (write.kind() == Writer.Kind.IDEMPOTENT || !node.world.isEarly) {
+                write.reply().accept(false);
+            } else {
+                findFate(write);
+            }
+        }
+    }
+
+    /** As {@code UnconfirmedWrites}. */
+    private void findFate(Parked write) {
+        PartitionRegistration known = broker.metadata().state(partition);
+        EpochEnd end = new EpochEnd(write.leaderEpoch(), write.endOffset());
+        WriteFate fate = WriteFate.PENDING;
+        if (known.leader() >= 0 && node.world.connects(node.id, known.leader())) {
+            Replica asked = node.world.node(known.leader()).broker().replica(partition);
+            if (asked.leader != null && asked.leader.leaderEpoch() == known.leaderEpoch()) {
+                fate = WriteFate.of(
+                        end, end, LeaderAnswer.to(end.offset(), end.epoch(), asked.log, asked.highWatermark));
+            }
+        }
+        if (fate == WriteFate.PENDING) {
+            node.later(10 * POLL_MS, () -> findFate(write));
+        } else {
+            write.reply().accept(fate == WriteFate.COMMITTED);
         }
     }
 

@@ -18,6 +18,7 @@ final class Session {
     private boolean isFenced;
     private boolean wantsFence;
     private HealthReport report = HealthReport.NO_TROUBLE;
+    private HealthReport answered = HealthReport.NO_TROUBLE;
     private Reports received = Reports.NONE;
     private long receivedAtMs;
     private boolean sendAgain;
@@ -53,6 +54,10 @@ final class Session {
         return isFenced;
     }
 
+    boolean hasReported(HealthReport latest) {
+        return answered.equals(latest);
+    }
+
     Reports received() {
         return node.nowMs() - receivedAtMs <= 2 * World.HEARTBEAT_MS ? received : Reports.NONE;
     }
@@ -82,7 +87,11 @@ final class Session {
         sendAgain = line.isBusy();
         if (!sendAgain && epoch >= 0) {
             timer++;
-            line.ask(this::request, this::onPulse);
+            HealthReport sent = report;
+            line.<Pulse>ask(this::request, pulse -> {
+                answered = sent;
+                onPulse(pulse);
+            });
         }
     }
 

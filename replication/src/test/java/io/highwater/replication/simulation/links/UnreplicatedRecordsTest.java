@@ -36,7 +36,7 @@ class UnreplicatedRecordsTest {
     void aLeaderWithoutFollowersKeepsAcknowledging() {
         Scenario scenario = Scenario.of(false, "12 32", Loss.CONNECTIONS, 20_000);
         World world = new World(scenario, true, false);
-        List<Writer> writers = world.startWriters(1);
+        List<Writer> writers = world.startWriters(Writer.Kind.ACKS_ONE);
 
         Trial trial = Trial.run(scenario, world);
 
@@ -51,14 +51,14 @@ class UnreplicatedRecordsTest {
     void itStillHandsOverThePartitionsWithoutSuchWrites() {
         Scenario scenario = Scenario.of(false, "12 32", Loss.CONNECTIONS, 20_000);
         World world = new World(scenario, true, false);
-        new Writer(world, 0, 1).write(); // broker 2 only follows there
+        new Writer(world, 0, Writer.Kind.ACKS_ONE).write(); // broker 2 only follows there
 
         assertThat(Trial.run(scenario, world).waitMs()).isLessThanOrEqualTo(7_000);
     }
 
     private static long lost(Scenario scenario) {
         World world = new World(scenario, true, false);
-        List<Writer> writers = world.startWriters(1);
+        List<Writer> writers = world.startWriters(Writer.Kind.ACKS_ONE);
         Trial.run(scenario, world);
         return writers.stream().mapToLong(Writer::countLost).sum();
     }

@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The nodes, the links between them, and the writers of one run. */
@@ -29,6 +30,9 @@ final class World {
 
     final boolean isTraced;
     final List<Writer> writers = new ArrayList<>();
+
+    /** Also those that a test has added. */
+    final List<Writer> clients = new ArrayList<>();
 
     private final Scenario.Loss loss;
     private final boolean[][] isBroken = new boolean[4][4];
@@ -51,13 +55,13 @@ final class World {
             nodes[id] = new Node(this, id, null);
         }
         Arrays.stream(nodes).filter(Objects::nonNull).forEach(Node::start);
-        writers.addAll(startWriters(-1));
+        writers.addAll(startWriters(Writer.Kind.IDEMPOTENT));
     }
 
     /** One for each partition with three replicas. */
-    List<Writer> startWriters(int acks) {
+    List<Writer> startWriters(Writer.Kind kind) {
         List<Writer> started =
-                BROKERS.stream().map(id -> new Writer(this, id - 1, acks)).toList();
+                BROKERS.stream().map(id -> new Writer(this, id - 1, kind)).toList();
         started.forEach(writer -> time.after(random.nextInt(300), writer::write));
         return started;
     }
@@ -108,8 +112,12 @@ final class World {
         return takesClientsLink ? !isBroken[client][server] : !isBroken[server][client];
     }
 
+    boolean connects(int client, int server) {
+        return nodes[server].isAlive() && passes(client, server, true) && passes(client, server, false);
+    }
+
     void disconnectClients(int id) {
-        writers.forEach(writer -> writer.onDisconnected(id));
+        clients.forEach(writer -> writer.onDisconnected(id));
     }
 
     // What has happened.
@@ -138,7 +146,8 @@ final class World {
             if (!committed.isActive(id) || !broker.isRegistered(id, broker.session.epoch())) {
                 return id + " is fenced";
             }
-            if (!verdict.report().equals(HealthReport.NO_TROUBLE)
+            HealthReport report = verdict.report();
+            if (!report.equals(new HealthReport(true, false, report.hasUnreplicatedWrites(), Set.of()))
                     || !verdict.silentFollowers().isEmpty()) {
                 return id + " has " + verdict;
             }

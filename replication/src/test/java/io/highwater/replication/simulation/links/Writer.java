@@ -6,19 +6,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Writes to one partition, one record at a time and with {@code request.timeout.ms=3000}. After a failure it asks
+ * Writes to one partition, one record at a time. After a failure it asks
  * for metadata, and like the Java client it never goes back to an older leader epoch.
  */
 final class Writer {
     static final long REQUEST_TIMEOUT_MS = 3_000;
+    private static final long DEFAULT_REQUEST_TIMEOUT_MS = 30_000;
     private static final long PAUSE_MS = 300;
     private static final long BACKOFF_MS = 100;
 
     private final World world;
     private final int partition;
-    private final int acks;
+    private final Kind kind;
     private final List<Long> acknowledged = new ArrayList<>();
     private PartitionRegistration known;
     private long number;
@@ -27,12 +29,24 @@ final class Writer {
     private long sinceMs;
     private long longestWaitMs;
 
-    Writer(World world, int partition, int acks) {
+    enum Kind {
+        /** With {@code request.timeout.ms=3000}. The logs of the simulation store its retries again. */
+        IDEMPOTENT,
+        ACKS_ALL,
+        ACKS_ONE;
+
+        int acks() {
+            return this == ACKS_ONE ? 1 : -1;
+        }
+    }
+
+    Writer(World world, int partition, Kind kind) {
         this.world = world;
         this.partition = partition;
-        this.acks = acks;
+        this.kind = kind;
         this.known = world.committed().state(partition);
         this.sinceMs = world.time.nowMs();
+        world.clients.add(this);
     }
 
     void write() {
@@ -55,10 +69,19 @@ final class Writer {
 
     /** Acknowledged records that the present leader lacks. */
     long countLost() {
-        RecordLog log =
-                world.node(world.committed().state(partition).leader()).broker().replica(partition).log;
-        Set<Long> kept = log.records.stream().map(Written::number).collect(Collectors.toSet());
+        Set<Long> kept = stored().collect(Collectors.toSet());
         return acknowledged.stream().filter(each -> !kept.contains(each)).count();
+    }
+
+    long countDuplicates() {
+        List<Long> own = stored().filter(Set.copyOf(acknowledged)::contains).toList();
+        return own.size() - own.stream().distinct().count();
+    }
+
+    private Stream<Long> stored() {
+        int leader = world.committed().state(partition).leader();
+        return world.node(leader).broker().replica(partition).log.records.stream()
+                .map(Written::number);
     }
 
     void onDisconnected(int id) {
@@ -76,8 +99,10 @@ final class Writer {
         }
         isInFlight = true;
         BrokerSide broker = world.node(known.leader()).broker();
-        broker.withDisk(() -> broker.replica(partition).produce(acks, sent, isOk -> onAnswer(ofAttempt, isOk)));
-        world.time.after(REQUEST_TIMEOUT_MS, () -> onAnswer(ofAttempt, false));
+        broker.withDisk(() -> broker.replica(partition).produce(kind, sent, isOk -> onAnswer(ofAttempt, isOk)));
+        world.time.after(
+                kind == Kind.IDEMPOTENT ? REQUEST_TIMEOUT_MS : DEFAULT_REQUEST_TIMEOUT_MS,
+                () -> onAnswer(ofAttempt, false));
     }
 
     private void onAnswer(long ofAttempt, boolean isOk) {

@@ -1,4 +1,4 @@
-package io.highwater.broker.replicas.fetcher;
+package io.highwater.broker.peer;
 
 import io.highwater.replication.EpochEnd;
 import io.highwater.replication.LeaderAnswer;
@@ -7,11 +7,11 @@ import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
-/** Converts responses of the leader for {@code FollowerReplica}. */
-final class LeaderAnswers {
+/** Converts responses of the leader for the rules of {@code replication}. */
+public final class LeaderAnswers {
     private LeaderAnswers() {}
 
-    static LeaderAnswer of(PartitionData data) {
+    public static LeaderAnswer of(PartitionData data) {
         Errors error = Errors.forCode(data.errorCode());
         if (error != Errors.NONE) {
             return LeaderAnswer.refused(refusal(error));
@@ -22,7 +22,7 @@ final class LeaderAnswers {
         return new LeaderAnswer(null, data.highWatermark(), data.logStartOffset(), diverging);
     }
 
-    static MemoryRecords records(PartitionData data) {
+    public static MemoryRecords records(PartitionData data) {
         return data.records() instanceof MemoryRecords records ? records : MemoryRecords.EMPTY;
     }
 
