@@ -78,8 +78,8 @@ public final class StreamsJobLoad implements MeasuredLoad {
     public Turn turn() throws Exception {
         job.pause();
         writeInput();
-        limitVolumes(true);
         long before = processed.get();
+        limitVolumes(before > 0); // the first turn creates files, and only warms up
         job.resume();
         Poll.until("the job to go on", () -> processed.get() > before);
         long first = processed.get();
