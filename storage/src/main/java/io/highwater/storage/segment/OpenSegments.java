@@ -92,7 +92,7 @@ public final class OpenSegments {
     }
 
     private static boolean close(SegmentHandles candidate, SegmentHandles wanted) {
-        return candidate.isUnsynced() && candidate.isInLogDirectoryOf(wanted)
+        return (candidate.isUnsynced() && candidate.isInLogDirectoryOf(wanted))
                 ? candidate.syncAndCloseIfUnused()
                 : candidate.closeIfUnused();
     }

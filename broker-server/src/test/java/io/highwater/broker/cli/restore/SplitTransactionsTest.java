@@ -60,7 +60,7 @@ class SplitTransactionsTest {
     }
 
     private static boolean has(int subset, int partition) {
-        return (subset >> partition & 1) != 0;
+        return ((subset >> partition) & 1) != 0;
     }
 
     private static List<ByteBuffer> logOf(
