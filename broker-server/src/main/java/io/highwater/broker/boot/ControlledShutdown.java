@@ -24,7 +24,7 @@ final class ControlledShutdown {
     /** The same if no other broker could take over. */
     private static final long LEAVE_ALONE_WAIT_MS = 2_000;
 
-    private static final long ANSWERS_WAIT_MS = 5_000;
+    private static final long ANSWERS_WAIT_MS = 3_000;
     private static final long POLL_MS = 2;
     private static final Logger LOG = LoggerFactory.getLogger(ControlledShutdown.class);
 
@@ -46,9 +46,14 @@ final class ControlledShutdown {
     void run() {
         replicas.healthWatch().onStopping();
         awaitFollowers();
+        awaitAnswers(); // a successor below min.insync.replicas could not commit them
         if (node.config().getBoolean("controlled.shutdown.enable")) {
             leave(node.controlPlane());
         }
+        awaitAnswers();
+    }
+
+    private void awaitAnswers() {
         await("the answers to writes without idempotence", () -> !unconfirmed.hasAny(), ANSWERS_WAIT_MS);
     }
 
@@ -56,7 +61,7 @@ final class ControlledShutdown {
     private void awaitFollowers() {
         Map<Partition, Long> ends = new HashMap<>();
         replicas.partitions().hosted().stream()
-                .filter(partition -> partition.leaderSide().hasUncommittedAcks())
+                .filter(partition -> partition.leaderSide().acksSeen().lastAtMs() > 0)
                 .forEach(partition -> ends.put(partition, partition.logEndOffset()));
         await(
                 "the followers to fetch the records that were written with acks=1 or 0",

@@ -1,5 +1,6 @@
 package io.highwater.broker.net;
 
+import java.util.concurrent.TimeUnit;
 import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.api.Client;
 import io.highwater.broker.api.LongWork;
@@ -64,6 +65,9 @@ import org.slf4j.LoggerFactory;
 final class Connection extends ChannelInboundHandlerAdapter implements FrameGate {
     /** The maximum number of Produce requests of one connection without a response. */
     static final int MAX_IN_FLIGHT = 64;
+
+    /** A close with unread requests resets the connection. The client gets this long to read its responses before. */
+    private static final long LINGER_MS = 1_000;
 
     static final Logger LOG = LoggerFactory.getLogger(Connection.class);
 
@@ -553,7 +557,12 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
     private void closeUnlessWriting() {
         if (!responses.hasWrite()) {
             context().writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(sent -> {
-                ChannelFuture unused = closeSocket();
+                if (phase == Phase.CLOSING) {
+                    ConnectionGate.endOutput(context().channel());
+                    var unused = context().executor().schedule(this::closeSocket, LINGER_MS, TimeUnit.MILLISECONDS);
+                } else {
+                    ChannelFuture unused = closeSocket();
+                }
             });
         }
     }

@@ -112,7 +112,7 @@ final class ConnectionGate extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private static void endOutput(Channel channel) {
+    static void endOutput(Channel channel) {
         try {
             if (channel.unsafe() instanceof AbstractNioChannel.NioUnsafe nio) {
                 ((SocketChannel) nio.ch()).shutdownOutput();

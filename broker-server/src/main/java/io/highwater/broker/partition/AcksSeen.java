@@ -31,6 +31,11 @@ public final class AcksSeen {
         return noneAtMs;
     }
 
+    /** The same for either. */
+    public long lastAtMs() {
+        return Math.max(noneAtMs, leaderAtMs);
+    }
+
     /** The same for acks=1. */
     public long leaderAtMs() {
         return leaderAtMs;

@@ -462,6 +462,9 @@ public final class LeaderSide {
 
     /** Whether an in-sync follower may lack records below the offset. Does not wait for the lock. */
     public boolean awaitsFollowersAt(long offset) {
+        if (offset <= state.highWatermark()) {
+            return false;
+        }
         long nowMs = services.clock().monotonicMs();
         List<FollowerView> followers =
                 lock.askUnless(() -> true, role -> role.asLeader().followersInSync(nowMs));

@@ -131,7 +131,7 @@ public final class UnconfirmedWrites {
         Map<Integer, List<Write>> byLeader = new HashMap<>();
         for (Write write : beginRound()) {
             PartitionView view = viewOf(write.partition, now);
-            if (view == null || clock.nanos() - write.deadlineNanos >= 0) {
+            if (view == null || isOfflineWithoutSuccessor(view) || clock.nanos() - write.deadlineNanos >= 0) {
                 answer(write, write.outcome);
             } else if (view.leader() != PartitionView.NO_LEADER) {
                 byLeader.computeIfAbsent(view.leader(), id -> new ArrayList<>()).add(write);
@@ -164,6 +164,10 @@ public final class UnconfirmedWrites {
                     }
                 }))
                 .onComplete(done -> endQuestion(leader));
+    }
+
+    private static boolean isOfflineWithoutSuccessor(PartitionView view) {
+        return view.leader() == PartitionView.NO_LEADER && view.replicas().size() == 1;
     }
 
     private static WriteFate fate(Write write, EpochEnd asked, PartitionData data) {

@@ -104,7 +104,7 @@ class LeaderChangeIT {
             producer.send(new ProducerRecord<>(topic, "acknowledged")).get();
 
             CompletableFuture<Void> stopped = CompletableFuture.runAsync(leader::stop);
-            await().until(LeaderChangeIT::waitsForFollowers);
+            await().until(() -> isInStepOfStop("awaitFollowers"));
             assertThat(cluster.state(topic, 0).leaderEpoch()).isZero();
             Future<RecordMetadata> later = producer.send(new ProducerRecord<>(topic, "later"));
             fetches.close();
@@ -116,10 +116,29 @@ class LeaderChangeIT {
                 .containsExactly("before", "acknowledged", "later"));
     }
 
-    private static boolean waitsForFollowers() {
+    /** The successor would be alone in the ISR, and could not commit the record. */
+    @Test
+    void aBrokerThatStopsFirstCommitsTheWritesThatAreWaiting() throws Exception {
+        String pair = topic + "-pair";
+        cluster.createTopic(pair, List.of(List.of(leader.id(), successor)), Map.of("min.insync.replicas", "2"));
+        HeldRequests fetches = holdFetchesOf(successor);
+        try (KafkaProducer<String, String> producer = producer("all")) {
+            Future<RecordMetadata> sent = producer.send(new ProducerRecord<>(pair, "waiting"));
+            await().until(() -> cluster.state(pair, 0).logEndOffset(leader.id()) == 1);
+
+            CompletableFuture<Void> stopped = CompletableFuture.runAsync(leader::stop);
+            await().until(() -> isInStepOfStop("awaitAnswers"));
+            fetches.close();
+            stopped.get();
+
+            assertThat(sent.get().offset()).isZero();
+        }
+    }
+
+    private static boolean isInStepOfStop(String method) {
         return Thread.getAllStackTraces().values().stream()
                 .flatMap(Arrays::stream)
-                .anyMatch(frame -> frame.getMethodName().equals("awaitFollowers"));
+                .anyMatch(frame -> frame.getMethodName().equals(method));
     }
 
     private void change(String change) {

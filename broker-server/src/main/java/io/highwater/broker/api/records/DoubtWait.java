@@ -55,16 +55,22 @@ final class DoubtWait {
         if (!partitions.mayDelayAppends() || !ProducedBatch.isDoubledByRetry(body)) {
             return false;
         }
+        boolean isAnyDelayed = false;
         for (TopicProduceData topic : body.topicData()) {
             for (PartitionProduceData sent : topic.partitionData()) {
                 Partition partition = partitions
                         .lookup(topic.name(), topic.topicId(), sent.index())
                         .partition();
-                if (partition != null && partition.leaderSide().delaysAppends() && access.error(topic) == Errors.NONE) {
-                    return true;
+                if (partition == null || access.error(topic) != Errors.NONE) {
+                    continue;
                 }
+                boolean isDelayed = partition.leaderSide().delaysAppends();
+                if (!isDelayed && partitions.isCutOff() && partition.role().leading()) {
+                    return false; // only this broker can store these records, and the other partitions refuse theirs
+                }
+                isAnyDelayed |= isDelayed;
             }
         }
-        return false;
+        return isAnyDelayed;
     }
 }

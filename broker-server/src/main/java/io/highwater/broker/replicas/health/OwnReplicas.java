@@ -1,6 +1,5 @@
 package io.highwater.broker.replicas.health;
 
-import io.highwater.broker.partition.AcksSeen;
 import io.highwater.broker.partition.Assignment;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.peer.Copies;
@@ -58,8 +57,7 @@ final class OwnReplicas {
             Assignment assignment = partition.assignment();
             if (partition.role().leading() && !partition.isGone()) {
                 followers.addAll(assignment.inSync());
-                AcksSeen acks = partition.leaderSide().acksSeen();
-                writtenAtMs = Math.max(writtenAtMs, Math.max(acks.leaderAtMs(), acks.noneAtMs()));
+                writtenAtMs = Math.max(writtenAtMs, partition.leaderSide().acksSeen().lastAtMs());
                 hasUncommittedAcks |= partition.leaderSide().hasUncommittedAcks();
             }
             if (assignment.preferredLeader() != partition.role().leaderId()) {
