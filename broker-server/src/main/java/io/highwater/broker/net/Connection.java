@@ -1,6 +1,5 @@
 package io.highwater.broker.net;
 
-import java.util.concurrent.TimeUnit;
 import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.api.Client;
 import io.highwater.broker.api.LongWork;
@@ -45,6 +44,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.io.IOException;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -499,6 +499,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
         timeouts.onResponse(nowNanos);
         if (inFlight.write() != null && router.endsConnection(answer)) {
             phase = Phase.CLOSING;
+        }
+        if (phase == Phase.CLOSING && !responses.endWithLastSuccess()) {
+            return;
         }
         try {
             writer.writeReady(context(), responses, batches);

@@ -3,7 +3,12 @@ package io.highwater.broker.net;
 import io.highwater.broker.time.Clock;
 import io.highwater.wire.frame.LeasedRecords;
 import java.util.ArrayDeque;
+import java.util.Set;
+import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ProduceResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,6 +62,27 @@ final class ResponseOrder {
     /** Returns whether the request was the last one, and waited behind others. */
     boolean removeIfLastOfSeveral(InFlightRequest inFlight) {
         return requests.size() > 1 && requests.peekLast() == inFlight && requests.pollLast() != null;
+    }
+
+    /**
+     * Prepares the end of the connection, once all responses are ready: drops the refusals behind the last write that has
+     * stored something. The producer then retries those writes together with the unread ones, and so in their order.
+     *
+     * @return false if a response is not ready yet
+     */
+    boolean endWithLastSuccess() {
+        if (!requests.stream().allMatch(InFlightRequest::isDone)) {
+            return false;
+        }
+        while (!requests.isEmpty() && isRefusedByFormerLeader(requests.getLast().answer())) {
+            requests.removeLast().end();
+        }
+        return true;
+    }
+
+    private static boolean isRefusedByFormerLeader(@Nullable ApiMessage answer) {
+        return answer instanceof ProduceResponseData data
+                && new ProduceResponse(data).errorCounts().keySet().equals(Set.of(Errors.NOT_LEADER_OR_FOLLOWER));
     }
 
     /** Releases all responses that are still waiting, and tells the other requests that nobody waits for them. */

@@ -99,9 +99,14 @@ class WritesWithoutIdempotenceTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"true, NOT_LEADER_OR_FOLLOWER, true", "false, NOT_LEADER_OR_FOLLOWER, false", "true, NONE, false"})
-    void aReplacedLeaderLetsTheProducerRetryAllItsWritesAtOnce(boolean wasInDoubt, Errors error, boolean closes)
-            throws Exception {
+    @CsvSource({
+        "true, NOT_LEADER_OR_FOLLOWER, true, 2, true",
+        "true, NOT_LEADER_OR_FOLLOWER, false, 0, true",
+        "false, NOT_LEADER_OR_FOLLOWER, false, 2, false",
+        "true, NONE, false, 2, false"
+    })
+    void aReplacedLeaderLetsTheProducerRetryAllItsWritesAtOnce(
+            boolean wasInDoubt, Errors error, boolean isSecondStored, int responses, boolean closes) throws Exception {
         network.wasInDoubt = wasInDoubt;
         ProduceResponseData answer = new ProduceResponseData();
         answer.responses()
@@ -114,9 +119,10 @@ class WritesWithoutIdempotenceTest {
         Call second = network.nextCall();
 
         first.promise().complete(answer);
-        client.receive(0, ApiKeys.PRODUCE, Messages.PRODUCE);
-        second.promise().complete(new ProduceResponseData());
-        client.receive(1, ApiKeys.PRODUCE, Messages.PRODUCE);
+        second.promise().complete(isSecondStored ? new ProduceResponseData() : answer);
+        for (int i = 0; i < responses; i++) {
+            client.receive(i, ApiKeys.PRODUCE, Messages.PRODUCE);
+        }
 
         if (closes) {
             assertThat(client.isClosedByServer()).isTrue();

@@ -55,6 +55,7 @@ class UnreplicatedWritesTest {
 
     private void tick(boolean hasWrites, ControllerContact controller) {
         writes.onTick(
-                new Signs(DiskHealth.State.WELL, false, Map.of(), Set.of(), hasWrites, controller, Reports.NONE), nowMs);
+                new Signs(DiskHealth.State.WELL, false, Map.of(), Set.of(), hasWrites, controller, Reports.NONE),
+                nowMs);
     }
 }

@@ -57,7 +57,8 @@ final class OwnReplicas {
             Assignment assignment = partition.assignment();
             if (partition.role().leading() && !partition.isGone()) {
                 followers.addAll(assignment.inSync());
-                writtenAtMs = Math.max(writtenAtMs, partition.leaderSide().acksSeen().lastAtMs());
+                writtenAtMs =
+                        Math.max(writtenAtMs, partition.leaderSide().acksSeen().lastAtMs());
                 hasUncommittedAcks |= partition.leaderSide().hasUncommittedAcks();
             }
             if (assignment.preferredLeader() != partition.role().leaderId()) {
