@@ -171,6 +171,8 @@ public final class TestNode implements AutoCloseable, ControllerRequests, Partit
         config = new LiveConfig(BrokerConfig.of(Map.of(
                 "metadata.log.dir",
                 "/elsewhere",
+                "highwater.transaction.flush.enable", // so that an append is committed when it returns
+                "false",
                 "log.dirs",
                 Stream.of(paths).map(Path::toString).collect(Collectors.joining(",")),
                 "remote.log.storage.system.enable",
