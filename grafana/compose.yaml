@@ -92,6 +92,7 @@ services:
     image: grafana/grafana:13.2.8
     ports: ["127.0.0.1:3000:3000"]
     environment:
+      GF_SECURITY_DISABLE_INITIAL_ADMIN_CREATION: "true" # to edit, replace this line by GF_SECURITY_ADMIN_PASSWORD
       GF_AUTH_ANONYMOUS_ENABLED: "true" # on loopback only, to look
       GF_AUTH_ANONYMOUS_ORG_ROLE: Viewer
       GF_DASHBOARDS_DEFAULT_HOME_DASHBOARD_PATH: /var/lib/grafana/dashboards/cluster.json

@@ -200,8 +200,7 @@ final class Contradictions {
         require(
                 otlpUrl == null || otlpUrl.matches("https?://[^/\\s]+\\S*"),
                 "highwater.metrics.otlp.url",
-                "highwater.metrics.otlp.url=" + otlpUrl
-                        + " is not an address such as http://localhost:4318/v1/metrics");
+                "highwater.metrics.otlp.url is not an address such as http://localhost:4318/v1/metrics");
         Map<String, Integer> perAddress = config.maxConnectionsPerIpOverrides();
         require(
                 config.getInt("max.connections.per.ip") > 0 || !perAddress.isEmpty(),

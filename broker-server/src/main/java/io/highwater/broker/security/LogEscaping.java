@@ -8,6 +8,7 @@ import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.classic.spi.StackTraceElementProxy;
 import ch.qos.logback.core.CoreConstants;
 import ch.qos.logback.core.pattern.DynamicConverter;
+import io.highwater.broker.config.UrlSecrets;
 import io.highwater.broker.metrics.watch.StallLog;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -22,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Makes logback's patterns escape line breaks and other control characters in messages, also in those of exceptions. So
- * no text of a client can forge a log line or make it endless, whichever class or library logs it.
+ * no text of a client can forge a log line or make it endless, whichever class or library logs it. The secrets
+ * of URLs are hidden here for the same reason.
  */
 public final class LogEscaping {
     /** Loggers with messages of several lines, and no text of clients: the summary of a start, the stack of a stall. */
@@ -47,7 +49,7 @@ public final class LogEscaping {
     private static @Nullable String escape(@Nullable String text) {
         return text == null
                 ? null
-                : UNSAFE.matcher(shortened(text))
+                : UNSAFE.matcher(UrlSecrets.hide(shortened(text)))
                         .replaceAll(found ->
                                 Matcher.quoteReplacement(escape(found.group().codePointAt(0))));
     }

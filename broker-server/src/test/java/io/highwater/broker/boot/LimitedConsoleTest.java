@@ -26,7 +26,7 @@ class LimitedConsoleTest {
         LogEscaping.install(context);
         PatternLayoutEncoder encoder = new PatternLayoutEncoder();
         encoder.setContext(context);
-        encoder.setPattern("%msg%n");
+        encoder.setPattern("%msg%n%ex");
         encoder.start();
         LimitedConsole console = new LimitedConsole(() -> nowNanos);
         console.setContext(context);
@@ -82,6 +82,15 @@ class LimitedConsoleTest {
                 .contains("[24017 characters left out]")
                 .endsWith("x by rule 7")
                 .hasSizeLessThan(LogEscaping.MAX_LENGTH + 50);
+    }
+
+    @Test
+    void theSecretsOfAUrlAreHiddenAlsoInAnException() {
+        String url = "https://me:secret@host/v1?key=secret";
+
+        context.getLogger("any").warn("cannot send to {}", url, new IllegalStateException(url));
+
+        assertThat(lines().toString()).contains("@host/v1").doesNotContain("secret");
     }
 
     private List<String> lines() {

@@ -6,6 +6,7 @@ import io.highwater.broker.config.InvalidSettingException;
 import io.highwater.broker.config.LiveConfig;
 import io.highwater.broker.config.Setting;
 import io.highwater.broker.config.SettingTable;
+import io.highwater.broker.config.UrlSecrets;
 import io.highwater.controlplane.TopicDefinition;
 import io.highwater.controlplane.format.RestoredCluster;
 import java.util.ArrayList;
@@ -121,7 +122,15 @@ final class SettingsView {
         String value = known == null || (text != null && DynamicSettings.hasVariable(text))
                 ? text
                 : textOf(broker.value(name), known);
-        entries.add(name, typeOf(setting), value, isReadOnly(name), sensitive, null, sources.of(name, sensitive));
+        List<DescribeConfigsSynonym> synonyms = sources.of(name, sensitive);
+        // Tools write the values of dynamic settings back.
+        if (setting != null && setting.change() == Setting.Change.FIXED && value != null && !sensitive) {
+            value = UrlSecrets.hide(value);
+            synonyms.stream()
+                    .filter(each -> each.value() != null)
+                    .forEach(each -> each.setValue(UrlSecrets.hide(each.value())));
+        }
+        entries.add(name, typeOf(setting), value, isReadOnly(name), sensitive, null, synonyms);
     }
 
     private static @Nullable String textOf(@Nullable Object value, Setting setting) {

@@ -66,6 +66,9 @@ public final class ClusterStart {
             throw new StartRefusedException(
                     "another broker answers on port " + folder.httpPort(id) + ": stop it, or use another --base-port");
         }
+        if (folder.isSecure()) {
+            ClusterAuthority.restrict(folder.node(id), "rwx------");
+        }
         List<String> command = new ArrayList<>(jvm);
         command.addAll(List.of(
                 MAIN,

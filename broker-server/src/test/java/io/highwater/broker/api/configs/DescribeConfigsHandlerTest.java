@@ -156,6 +156,28 @@ class DescribeConfigsHandlerTest {
     }
 
     @Test
+    void theSecretsOfAUrlAreHidden() {
+        LiveConfig withUrl =
+                TestCluster.config(Map.of("highwater.metrics.otlp.url", "https://me:secret@host/v1?key=secret"));
+        DescribeConfigsRequestData body = new DescribeConfigsRequestData().setIncludeSynonyms(true);
+        body.resources()
+                .add(resource(ConfigResource.Type.BROKER, "" + withUrl.current().nodeId()));
+
+        ApiMessage answer = new DescribeConfigsHandler(new ConfigsServices(
+                        withUrl,
+                        controlPlane,
+                        new LongWork(MemoryBudget.ofProcess()),
+                        Runnable::run,
+                        ListenerRole.BROKER))
+                .handle(Requests.request(ApiKeys.DESCRIBE_CONFIGS, 4, body), body)
+                .result();
+
+        assertThat(answer.toString())
+                .contains("https://[hidden]@host/v1?[hidden]")
+                .doesNotContain("me:secret", "key=secret");
+    }
+
+    @Test
     void theStrongestSourceComesFirstAndTheRestBehindIt() {
         config.applyDynamic(
                 Map.of("message.max.bytes", "3000000", "log.retention.ms", "100000000"),
