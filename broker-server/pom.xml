@@ -176,6 +176,8 @@
               <skip>false</skip>
               <includes>
                 <include>io/highwater/controlplane/ImageBuilder*.class</include>
+                <include>io/highwater/broker/cli/PortVisitor.class</include>
+                <include>io/highwater/broker/config/TestContainer.class</include>
                 <include>io/highwater/broker/net/Loopback.class</include>
                 <include>io/highwater/broker/security/TestCertificate.class</include>
                 <include>io/highwater/broker/security/TestCertificates.class</include>

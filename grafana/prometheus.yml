@@ -5,4 +5,4 @@ scrape_configs:
   - job_name: highwater # one job is one cluster
     static_configs:
       - targets: [broker-1:9404, broker-2:9404, broker-3:9404]
-    # authorization: {credentials: TOKEN}   where highwater.http.token is set
+    # authorization: {credentials_file: FILE}   for a secured cluster: a copy of its highwater.http.metrics.token.file

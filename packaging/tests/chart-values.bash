@@ -26,10 +26,30 @@ refuses_what_it_overrides() {
         setting=$(tr A-Z_ a-z. <<< "${variable#KAFKA_}")
         fails_with "$setting" render "{$values, settings: {$setting: a}}" || return
         # The user's variables come after those of the pod, but before those of its start script.
-        # That script keeps the user's address for HTTP, which has checks of its own.
-        [[ $variable == KAFKA_HIGHWATER_BACKUP_* || $variable == KAFKA_HIGHWATER_HTTP_HOST ]] ||
+        [[ $variable == KAFKA_HIGHWATER_BACKUP_* ]] ||
             fails_with "$setting" render "{$values, env: [{name: $variable, value: a}]}" || return
     done < overriding
+}
+
+# The PodMonitor and the pods take the token from the same Secret.
+scrapes_with_token() { # VALUES
+    render "{$1, monitoring: {podMonitor: true}}" | as_json | jq -es '
+        (.[] | select(.kind == "Secret" and (.data.token | length) > 30).metadata.name) as $secret
+        | (.[] | select(.kind == "StatefulSet").spec.template) as $pod
+        | ($pod.spec.volumes[] | select(.secret.secretName == $secret).name) as $volume
+        | ($pod.spec.containers[0].volumeMounts[] | select(.name == $volume).mountPath) as $folder
+        | ($pod.metadata.annotations["highwater.io/server.properties"] | contains("metrics.token.file=\($folder)/token"))
+          and any(.[]; .spec.podMetricsEndpoints[0].authorization.credentials == {name: $secret, key: "token"})'
+}
+has_no_token() { render "{$1}" > rendered && ! grep -q 'metrics.token' rendered; } # VALUES
+
+check_scrapes() {
+    local values
+    for values in "$secrets" 'logins: {secretName: b}' 'tls: {secretName: a}, settings: {ssl.client.auth: required}'; do
+        check "Prometheus gets a token: $values" scrapes_with_token "$values"
+    done
+    check 'an open cluster needs no token' has_no_token 'monitoring: {podMonitor: true}'
+    check "the user's own login stays" has_no_token "$secrets, monitoring: {podMonitor: true, endpoint: {basicAuth: {password: {name: b, key: c}}}}"
 }
 
 check_overridden_settings() {
@@ -182,11 +202,19 @@ comparable() {
         | del(.spec.template.metadata.annotations["highwater.io/start.sh", "highwater.io/stop.sh"])' | sort
 }
 
+# Release 0.4 had no token for Prometheus, which check_scrapes covers.
+without_token() {
+    jq -c 'select(.kind != "Secret") | del(.. | objects | select(.name == "metrics-token"))
+        | del(.spec.podMetricsEndpoints[]?.authorization)
+        | (.. | strings) |= sub("highwater.http.metrics.token.file=[^\n]*\n"; "")'
+}
+
 # Each file of values in chart-0.4 has beside it what `comparable` made of it with the chart of that release.
 renders_as_before() { # CHART
     local values
     for values in "$tests"/chart-0.4/*.yaml; do
-        chart=$1 render "$(< "$values")" --set image.tag=own --kube-version 1.34.0 | comparable | diff "${values%.yaml}.jsonl" - || return
+        chart=$1 render "$(< "$values")" --set image.tag=own --kube-version 1.34.0 | comparable | without_token |
+            diff "${values%.yaml}.jsonl" - || return
     done
 }
 

@@ -135,7 +135,7 @@ monitoring:
   dashboards: false
   # For all three, so that Prometheus and Grafana select them.
   labels: {}
-  # More fields of the PodMonitor's endpoint, such as basicAuth.
+  # More fields of the PodMonitor's endpoint. Unless they have a login, a secured cluster gets a token for /metrics.
   endpoint: {}
 
 # These three also hold for the pod of a backup.

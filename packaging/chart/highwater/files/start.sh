@@ -6,9 +6,6 @@ set -euo pipefail
 # A restarted pod has a new address, and Java would keep the old one for 30 s.
 export JAVA_OPTS="-Dsun.net.inetaddr.ttl=2 ${JAVA_OPTS:-}"
 
-# The chart asks for HTTP on the pod's address, for monitoring too, so the image adds no login there.
-export KAFKA_HIGHWATER_HTTP_HOST=${KAFKA_HIGHWATER_HTTP_HOST:-0.0.0.0}
-
 # Prints a file's text as a string of JAAS inside a properties file. Each of the two takes one level of backslashes.
 quoted() {
     printf '"%s"' "$(sed -e 's/[\"]/\\&/g' -e 's/\\/\\\\/g' "$1")"

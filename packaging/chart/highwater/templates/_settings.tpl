@@ -43,6 +43,9 @@ sasl.mechanism.controller.protocol=PLAIN
 super.users={{ append (include "highwater.value" (list "super.users" $own) | splitList ";") "User:node" | compact | uniq | join ";" }}
 {{- $own = omit $own "super.users" }}
 {{- end }}
+{{- if include "highwater.hasMetricsToken" . }}
+highwater.http.metrics.token.file=/etc/highwater/metrics/token
+{{- end }}
 {{- if (.Values.backup).store }}
 highwater.backup.store={{ include "highwater.value" (list "store" .Values.backup) }}
 highwater.backup.keep={{ int .Values.backup.keep }}
@@ -55,6 +58,14 @@ listener.name.external.{{ trimPrefix "listener.name.clients." $name }}={{ includ
 {{- end }}
 {{- end }}
 {{- end }}
+{{- end -}}
+
+{{/* Not empty if the chart makes a token for the PodMonitor: the pods may need a login, and the user gives none. */}}
+{{- define "highwater.hasMetricsToken" -}}
+{{- $given := include "highwater.given" . | fromJson -}}
+{{- $isSecured := or .Values.tls.secretName .Values.logins.secretName (pick $given "listener.security.protocol.map" "authorizer.class.name" "highwater.http.login.required") -}}
+{{- $hasOwn := or (pick (.Values.monitoring.endpoint | default dict) "basicAuth" "authorization" "bearerTokenSecret" "oauth2") (hasKey $given "highwater.http.metrics.token.file") -}}
+{{- if and .Values.monitoring.podMonitor $isSecured (not $hasOwn) }}yes{{ end -}}
 {{- end -}}
 
 {{/* As JSON: the settings that the user gives, also as variables, by name. A value from valueFrom is empty. */}}

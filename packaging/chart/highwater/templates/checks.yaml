@@ -54,10 +54,10 @@
 {{- fail (printf "only the chart can set highwater.backup.config.storage.aws.%s: backup.secretName has the keys" .) }}
 {{- end }}
 {{- end }}
-{{- /* The image overrides the setting. With a variable, a pod may listen on IPv6, or only on its own address. */}}
+{{- /* With a variable, a pod may listen on IPv6, or only on its own address. */}}
 {{- $hosts := list (get $variables "KAFKA_HIGHWATER_HTTP_HOST") (get $variables "KAFKA_CFG_HIGHWATER_HTTP_HOST") | join " " }}
 {{- if or (ne (get $settings "highwater.http.host" | default "0.0.0.0" | toString) "0.0.0.0") (regexMatch `(^| )(localhost|127\.|\[?::1\]?( |$))` $hosts) }}
-{{- fail "only the chart can set highwater.http.host: the probes and the other nodes ask the pod's address. Protect that port with an authorizer, highwater.http.token or a NetworkPolicy" }}
+{{- fail "only the chart can set highwater.http.host: the probes and the other nodes ask the pod's address. Protect that port with logins, highwater.http.token or a NetworkPolicy" }}
 {{- end }}
 {{- if and (get $settings "authorizer.class.name") (not .Values.logins.secretName) (not (get $settings "super.users")) }}
 {{- fail "an authorizer would lock out the nodes: set logins.secretName, or name them in the setting super.users" }}
@@ -93,7 +93,7 @@
 
 {{- $volumes := list }}
 {{- range .Values.extraVolumes }}
-{{- if has .name (concat $volumes (list "data" "settings" "tmp" "tls" "logins")) }}
+{{- if has .name (concat $volumes (list "data" "settings" "tmp" "tls" "logins" "metrics-token")) }}
 {{- fail (printf "extraVolumes: the name %s is taken" .name) }}
 {{- end }}
 {{- $volumes = append $volumes .name }}

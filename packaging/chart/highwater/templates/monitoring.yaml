@@ -1,3 +1,17 @@
+{{- $tokenSecret := printf "%s-metrics-token" (include "highwater.name" .) }}
+{{- if include "highwater.hasMetricsToken" . }}
+---
+apiVersion: v1
+kind: Secret
+metadata:
+  name: {{ quote $tokenSecret }}
+  labels:
+    {{- include "highwater.labels" . | nindent 4 }}
+data:
+  {{- /* Where Helm cannot look the old one up, each rendering has a new one. Running nodes follow it. */}}
+  token: {{ dig "data" "token" (randAlphaNum 32 | b64enc) (lookup "v1" "Secret" .Release.Namespace $tokenSecret) | quote }}
+{{- end }}
+
 {{- if .Values.monitoring.podMonitor }}
 ---
 apiVersion: monitoring.coreos.com/v1
@@ -15,6 +29,9 @@ spec:
     {{- with .Values.tls.secretName }}
     {{- $authority := dict "secret" (dict "name" . "key" "ca.crt") }}
     {{- $_ := set $endpoint "tlsConfig" (dict "ca" $authority "serverName" (include "highwater.domain" $)) }}
+    {{- end }}
+    {{- if include "highwater.hasMetricsToken" . }}
+    {{- $_ := set $endpoint "authorization" (dict "credentials" (dict "name" $tokenSecret "key" "token")) }}
     {{- end }}
     - {{ merge (deepCopy .Values.monitoring.endpoint) $endpoint | toJson }}
 {{- end }}

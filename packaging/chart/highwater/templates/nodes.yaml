@@ -150,6 +150,9 @@ spec:
             {{- if .Values.logins.secretName }}
             - {name: logins, mountPath: /etc/highwater/logins}
             {{- end }}
+            {{- if include "highwater.hasMetricsToken" . }}
+            - {name: metrics-token, mountPath: /etc/highwater/metrics}
+            {{- end }}
             {{- with .Values.extraVolumeMounts }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
@@ -166,6 +169,9 @@ spec:
         {{- end }}
         {{- with .Values.logins.secretName }}
         - {name: logins, secret: {secretName: {{ quote . }}}}
+        {{- end }}
+        {{- if include "highwater.hasMetricsToken" . }}
+        - {name: metrics-token, secret: {secretName: "{{ include "highwater.name" . }}-metrics-token"}}
         {{- end }}
         {{- with .Values.extraVolumes }}
         {{- toYaml . | nindent 8 }}

@@ -13,6 +13,7 @@ import io.highwater.broker.inspection.BrokerCondition;
 import io.highwater.broker.inspection.DirectoryDevice;
 import io.highwater.broker.inspection.HealthAnswer;
 import io.highwater.broker.peer.HealthFields;
+import io.highwater.broker.peer.HttpTicketField;
 import io.highwater.broker.peer.InterBrokerListenerField;
 import io.highwater.controlplane.access.NodeRights;
 import io.highwater.coordination.txn.Orphan;
@@ -30,6 +31,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsResult;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData;
@@ -119,6 +121,16 @@ class ProtocolExtensionsTest {
 
         assertThat(InterBrokerListenerField.write("IN")).isEqualTo(field);
         assertThat(InterBrokerListenerField.read(List.of(field))).isEqualTo("IN");
+    }
+
+    @Test
+    void aTicketForHttpKeepsItsBytes() {
+        var response = new DescribeClusterResponseData();
+
+        HttpTicketField.addTo(response, "IN");
+
+        assertThat(HttpTicketField.request().unknownTaggedFields()).containsExactly(field(10_020, ""));
+        assertThat(response.unknownTaggedFields()).containsExactly(field(10_020, "494e"));
     }
 
     @Test

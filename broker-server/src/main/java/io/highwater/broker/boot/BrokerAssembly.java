@@ -80,7 +80,7 @@ final class BrokerAssembly {
         steps.done("questions about unconfirmed writes", successors::close);
         BrokerRouter routes = new BrokerRouter(node, replicas, coordination, limits, stateTopics, successors);
         unconfirmed = routes.unconfirmed();
-        router = routes.build(batchWorkers, progress, telemetry, operations, stopNotice);
+        router = routes.build(batchWorkers, progress, telemetry, operations, status, stopNotice);
         feed = new ImageDispatcher(
                 new DynamicConfigListener(node.live()),
                 partitions,
@@ -104,7 +104,7 @@ final class BrokerAssembly {
                 stateTopics,
                 replicas.health()::facts,
                 replicas.disk());
-        status.showRecords(replicas.peers(), steps);
+        status.callListeners(replicas.peers(), steps);
     }
 
     /** The router for requests of clients and other brokers. */

@@ -87,6 +87,7 @@ final class BrokerRouter {
             PeerRequests progress,
             TelemetryService telemetry,
             OperationsAssembly operations,
+            StatusAssembly status,
             StopNotice stopNotice) {
         RequestRouter.Builder routes = RequestRouter.builder(ListenerRole.BROKER)
                 .sendClientsAwayWhile(replicas.health()::whyClientsMustLeave)
@@ -120,6 +121,7 @@ final class BrokerRouter {
         ConfigsApis.addTo(routes, node.configs(ListenerRole.BROKER));
         visibility.addTo(routes);
         operations.addTo(routes);
+        status.addTo(routes);
         addGroups(routes, creation, stopNotice);
         new StateTopicWait(cluster, stateTopics, visibility).addTo(routes);
         new TransactionEndWait(coordination.transactions(), this::after).addTo(routes);

@@ -1,14 +1,23 @@
 package io.highwater.broker.boot;
 
+import io.highwater.broker.api.RequestRouter;
 import io.highwater.broker.config.BrokerConfig;
+import io.highwater.broker.config.HttpConfig;
+import io.highwater.broker.observe.http.HttpEndpoint;
 import io.highwater.broker.observe.http.HttpRights;
+import io.highwater.broker.observe.http.HttpRules;
 import io.highwater.broker.observe.http.HttpSecurity;
 import io.highwater.broker.observe.http.HttpSecurity.OwnLogin;
+import io.highwater.broker.observe.http.MetricsToken;
+import io.highwater.broker.peer.HttpTicketField;
 import io.highwater.broker.security.HttpLogins;
 import io.highwater.broker.security.ListenerStores;
 import io.highwater.broker.security.TlsLimits;
 import io.highwater.controlplane.ControlPlane;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.function.Supplier;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.jspecify.annotations.Nullable;
 
@@ -46,11 +55,10 @@ final class HttpAssembly {
                 : new OwnLogin(header, protocol == SecurityProtocol.SASL_PLAINTEXT && mechanism.equals("PLAIN"));
     }
 
-    /** Null if HTTP knows no users: then everybody may ask everything. */
+    /** Null without HTTP. */
     static @Nullable HttpLogins logins(NodeParts node, StartSteps steps) {
         BrokerConfig config = node.config();
-        if (!(hasAuthorizer(config) || config.http().isLoginRequired())
-                || config.http().port() < 0) {
+        if (config.http().port() < 0) {
             return null;
         }
         ControlPlane controlPlane = node.controlPlane();
@@ -68,14 +76,39 @@ final class HttpAssembly {
 
     static HttpRights rights(NodeParts node, HttpLogins logins) {
         ControlPlane controlPlane = node.controlPlane();
-        return new HttpRights(
+        HttpRights rights = new HttpRights(
                 node.vertx(),
                 logins,
                 controlPlane.authorizer(),
                 () -> controlPlane.image().offset() >= 0,
                 node.config().getLong("connection.failed.authentication.delay.ms"),
-                clientsLogIn(node.config()),
-                node.config().http().isLoginRequired());
+                HttpRules.of(node.config()));
+        node.live().onChange(rights::follow);
+        rights.follow(node.live().current());
+        return rights;
+    }
+
+    /** Adds a ticket to the responses of the listeners, for clients that ask for one. */
+    static void addTickets(RequestRouter.Builder routes, BrokerConfig config, HttpRights rights) {
+        routes.watch(ApiKeys.DESCRIBE_CLUSTER, (request, response) -> {
+            if (response != null && HttpTicketField.read(request.body()) != null) {
+                String ticket =
+                        rights.ticketFor(request, request.client().listener().equals(config.interBrokerListenerName()));
+                if (ticket != null) {
+                    HttpTicketField.addTo(response, ticket);
+                }
+            }
+        });
+    }
+
+    /** Lets the endpoint admit scrapes with the token of a file, if the settings name one. */
+    static void addMetricsToken(HttpEndpoint http, NodeParts node) {
+        String file = node.config().getString(HttpConfig.METRICS_TOKEN_FILE);
+        if (file != null) {
+            MetricsToken token = new MetricsToken(Path.of(file));
+            http.admitScrapesWith(token);
+            node.certificates().onChange(List.of(Path.of(file)), token::renew);
+        }
     }
 
     /** Why HTTP shows records to nobody; null if it shows them. */
@@ -83,18 +116,10 @@ final class HttpAssembly {
         if (!config.getBoolean("highwater.http.records.enable")) {
             return "records are not shown, because highwater.http.records.enable is false";
         }
-        return !hasAuthorizer(config) && clientsLogIn(config)
+        HttpRules rules = HttpRules.of(config);
+        return !rules.hasAuthorizer() && rules.clientsLogIn()
                 ? "records are not shown, because this node has a secured listener, and no authorizer that says who"
                         + " may read them"
                 : null;
-    }
-
-    private static boolean hasAuthorizer(BrokerConfig config) {
-        String authorizer = config.getString("authorizer.class.name");
-        return authorizer != null && !authorizer.isEmpty();
-    }
-
-    private static boolean clientsLogIn(BrokerConfig config) {
-        return config.listeners().stream().anyMatch(listener -> listener.protocol() != SecurityProtocol.PLAINTEXT);
     }
 }

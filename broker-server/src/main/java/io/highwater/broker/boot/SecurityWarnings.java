@@ -1,15 +1,15 @@
 package io.highwater.broker.boot;
 
+import static io.highwater.broker.config.HttpConfig.isLoopback;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.highwater.broker.config.BrokerConfig;
+import io.highwater.broker.config.HttpConfig;
 import io.highwater.broker.config.ListenerEndpoint;
 import io.highwater.broker.security.ListenerConfigs;
 import io.highwater.broker.security.ListenerStores;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
@@ -43,15 +43,17 @@ public final class SecurityWarnings {
                 .filter(each -> !isLoopback(each.host()))
                 .toList();
         List<String> findings = new ArrayList<>();
-        String authorizer = config.getString("authorizer.class.name");
-        boolean hasAuthorizer = authorizer != null && !authorizer.isEmpty();
+        boolean hasAuthorizer = config.http().hasAuthorizer();
         if (config.http().port() >= 0
                 && !isLoopback(config.http().host())
                 && !hasAuthorizer
                 && !config.http().isLoginRequired()
                 && !config.isSet("highwater.http.token")) {
             findings.add("everybody on the network can ask for topics, groups and metrics over HTTP:"
-                    + " set highwater.http.token, or highwater.http.host=127.0.0.1");
+                    + (config.isSet(HttpConfig.LOGIN_REQUIRED)
+                            ? " remove " + HttpConfig.LOGIN_REQUIRED + "=false, or"
+                            : "")
+                    + " set highwater.http.token");
         }
         List<ListenerEndpoint> plain =
                 open.stream().filter(each -> !isEncrypted(each)).toList();
@@ -78,29 +80,8 @@ public final class SecurityWarnings {
                 findings.add("the settings of listener " + each.name() + " cannot be used: " + Reason.of(e));
             }
         }
-        if (hasAuthorizer || config.http().isLoginRequired()) {
-            addHttpBetweenBrokers(config, findings);
-        }
         findings.addAll(ofCertificates(config, now));
         return findings;
-    }
-
-    /** HTTP knows users by password or certificate. A broker that has neither is anonymous there. */
-    private static void addHttpBetweenBrokers(BrokerConfig config, List<String> findings) {
-        if (!config.isBroker() || config.http().port() < 0 || config.isSet("highwater.http.token")) {
-            return;
-        }
-        SecurityProtocol protocol = config.listenerProtocols().get(config.interBrokerListenerName());
-        String mechanism = String.valueOf(config.getString("sasl.mechanism.inter.broker.protocol"));
-        boolean sendsPassword = mechanism.equals("PLAIN")
-                || (mechanism.startsWith("SCRAM-") && config.http().isEncrypted());
-        if (!sendsPassword && (protocol == SecurityProtocol.SASL_PLAINTEXT || protocol == SecurityProtocol.SASL_SSL)) {
-            findings.add("brokers cannot log in to each other with " + mechanism
-                    + " over HTTP, which the live view and the lag of groups need: set the same highwater.http.token on all"
-                    + (protocol == SecurityProtocol.SASL_SSL
-                            ? ", or allow the users of their certificates to describe the cluster"
-                            : ""));
-        }
     }
 
     private static void addTls(ListenerEndpoint listener, Map<String, Object> configs, List<String> findings) {
@@ -192,13 +173,5 @@ public final class SecurityWarnings {
 
     private static boolean isEncrypted(ListenerEndpoint listener) {
         return listener.protocol() == SecurityProtocol.SSL || listener.protocol() == SecurityProtocol.SASL_SSL;
-    }
-
-    private static boolean isLoopback(String host) {
-        try {
-            return !host.isEmpty() && InetAddress.getByName(host).isLoopbackAddress();
-        } catch (UnknownHostException e) {
-            return false;
-        }
     }
 }

@@ -1,6 +1,7 @@
 package io.highwater.broker.boot;
 
 import io.highwater.broker.api.RequestInterceptor;
+import io.highwater.broker.api.RequestRouter;
 import io.highwater.broker.api.groups.StateTopics;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.ListenerEndpoint;
@@ -176,6 +177,7 @@ final class StatusAssembly {
                 routes(notReadyBecause),
                 node.network().memory());
         http.showConditions(conditions::current);
+        HttpAssembly.addMetricsToken(http, node);
         onNewCertificates(http::renewCertificates);
         node.certificates().addHttp(http::ownChain);
         return http;
@@ -190,6 +192,13 @@ final class StatusAssembly {
     void onListeners(Map<ListenerEndpoint, BrokerConfig> open) {
         if (logins != null) {
             logins.use(open);
+        }
+    }
+
+    /** Lets the listeners give tickets for HTTP. */
+    void addTo(RequestRouter.Builder routes) {
+        if (rights != null) {
+            HttpAssembly.addTickets(routes, node.config(), rights);
         }
     }
 
@@ -222,7 +231,8 @@ final class StatusAssembly {
     private List<HttpRoutes> routes(Supplier<@Nullable String> notReadyBecause) {
         List<HttpRoutes> routes = new ArrayList<>();
         routes.add(new WrongNode(status.clusterId(), status.nodeId()));
-        routes.add(new LocalRoute(status, rights == null ? console.steps() : StepCommands.REFUSED, thread));
+        boolean knowsUsers = rights != null && rights.knowsUsers();
+        routes.add(new LocalRoute(status, knowsUsers ? StepCommands.REFUSED : console.steps(), thread));
         routes.add(new InSyncRoute(status.nodeId(), node.controlPlane()::image, notReadyBecause));
         routes.addAll(console.routes());
         return routes;
@@ -297,8 +307,11 @@ final class StatusAssembly {
         });
     }
 
-    /** From now on the console can read records. */
-    void showRecords(PeerConnector connector, StartSteps steps) {
+    /** From now on the console can read records, and this broker can get tickets for the HTTP ports of others. */
+    void callListeners(PeerConnector connector, StartSteps steps) {
+        PeerRequests tickets = new PeerRequests("http-tickets", node.vertx(), node.config(), connector);
+        steps.done("requests for tickets", tickets::close);
+        peers.getTicketsBy(tickets);
         PeerRequests reads = new PeerRequests(
                 "live-view",
                 node.vertx(),

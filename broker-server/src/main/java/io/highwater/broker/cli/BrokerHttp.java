@@ -2,8 +2,13 @@ package io.highwater.broker.cli;
 
 import io.highwater.broker.boot.Reason;
 import io.highwater.broker.boot.StartRefusedException;
+import io.highwater.broker.cli.client.BrokerConnections;
 import io.highwater.broker.cli.client.ClusterConnection;
+import io.highwater.broker.cli.client.ClusterConnection.Cluster;
 import io.highwater.broker.observe.http.WrongNode;
+import io.highwater.broker.peer.HttpTicketField;
+import io.highwater.broker.security.HttpLogins;
+import io.highwater.broker.security.HttpTickets;
 import io.highwater.controlplane.pem.PemEngineFactory;
 import io.highwater.coordination.history.Phrases;
 import io.vertx.core.json.DecodeException;
@@ -18,7 +23,6 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.URL;
 import java.nio.charset.StandardCharsets;
-import java.util.Base64;
 import java.util.Locale;
 import java.util.Map;
 import javax.net.ssl.HttpsURLConnection;
@@ -27,15 +31,18 @@ import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLSocketFactory;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.config.SaslConfigs;
 import org.apache.kafka.common.config.SslConfigs;
+import org.apache.kafka.common.requests.DescribeClusterRequest;
 import org.apache.kafka.common.security.JaasContext;
 import org.apache.kafka.common.security.JaasUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Asks the HTTP port of a broker, with the values of a Kafka client: its {@code ssl.*}, its timeout, and the user and
- * password of its login or {@code highwater.http.token}. Fails with {@link StartRefusedException}.
+ * password of its login or {@code highwater.http.token}. If these do not work, it gets a ticket at the broker's listener.
+ * Fails with {@link StartRefusedException}.
  */
 final class BrokerHttp {
     private static final int MAX_BYTES = 16 << 20;
@@ -71,7 +78,15 @@ final class BrokerHttp {
 
     JsonObject get(String path) {
         try {
-            return exchange(open(path));
+            String own = authorization();
+            Answer answer = exchange(path, own);
+            if (answer.isRefusal() && !client.settings().containsKey(TOKEN)) {
+                String ticket = ticket();
+                if (ticket != null) {
+                    answer = exchange(path, HttpTickets.header(ticket));
+                }
+            }
+            return bodyIfOk(answer);
         } catch (IOException e) {
             throw new StartRefusedException("cannot ask " + base + ": " + Reason.of(e) + hint(e), e);
         } catch (KafkaException | IllegalArgumentException e) {
@@ -80,15 +95,39 @@ final class BrokerHttp {
     }
 
     /** Sends no login. False if the node does not tell; {@link #get} then reports what is wrong. */
-    boolean isOfAnotherCluster(String clusterId, int brokerId) {
+    boolean isOfAnotherCluster(String clusterId) {
+        String name = nameOfNode();
+        return name != null && !name.startsWith(clusterId + "/");
+    }
+
+    /** As {@link WrongNode#name}; null if the node does not tell. */
+    private @Nullable String nameOfNode() {
         try {
             HttpURLConnection connection = open("/healthz");
-            connection.setRequestProperty(WrongNode.HEADER, WrongNode.name(clusterId, brokerId));
-            return body(connection).getValue("error") instanceof String error
-                    && WrongNode.isOfAnotherCluster(error, clusterId);
+            connection.setRequestProperty(WrongNode.HEADER, "any");
+            return body(connection).getValue("error") instanceof String error ? WrongNode.nameIn(error) : null;
         } catch (IOException | KafkaException | IllegalArgumentException e) {
-            return false;
+            return null;
         }
+    }
+
+    /** Logs in at the listener of this port's broker. Null without bootstrap servers, or if it gives no ticket. */
+    @Nullable
+    String ticket() throws IOException {
+        Cluster cluster = client.namesCluster() ? client.askBootstrapServers() : null;
+        if (cluster == null) {
+            return null;
+        }
+        String name = nameOfNode(); // a mapped port may lead to another broker than the one that has named it
+        for (Node broker : cluster.brokers()) {
+            if (WrongNode.name(cluster.id(), broker.id()).equals(name)) {
+                try (BrokerConnections listeners = client.brokers("highwater-why")) {
+                    return HttpTicketField.read(
+                            listeners.send(broker, new DescribeClusterRequest.Builder(HttpTicketField.request())));
+                }
+            }
+        }
+        return null;
     }
 
     private String hint(IOException failure) {
@@ -123,19 +162,31 @@ final class BrokerHttp {
         return connection;
     }
 
-    private JsonObject exchange(HttpURLConnection connection) throws IOException {
-        String authorization = authorization();
+    private record Answer(int status, JsonObject body) {
+        boolean isRefusal() {
+            return status == HttpURLConnection.HTTP_UNAUTHORIZED || status == HttpURLConnection.HTTP_FORBIDDEN;
+        }
+    }
+
+    private Answer exchange(String path, @Nullable String authorization) throws IOException {
+        HttpURLConnection connection = open(path);
         if (authorization != null) {
             connection.setRequestProperty("Authorization", authorization);
         }
-        int status = connection.getResponseCode();
-        JsonObject body = body(connection);
+        return new Answer(connection.getResponseCode(), body(connection));
+    }
+
+    private JsonObject bodyIfOk(Answer answer) {
+        int status = answer.status();
+        JsonObject body = answer.body();
         if (status == HttpURLConnection.HTTP_OK) {
             return body;
         }
         String error = body.getValue("error") instanceof String text ? Phrases.printable(text) : "status " + status;
         if (status == HttpURLConnection.HTTP_UNAUTHORIZED) {
-            error += "; --command-config FILE can have " + TOKEN + ", sasl.jaas.config or ssl.keystore.*";
+            error +=
+                    "; --command-config FILE can have " + TOKEN + ", or the bootstrap.servers and the login of a client"
+                            + (isEncrypted() ? "" : ". A password is sent to another machine only with https://");
         } else if (status == HttpURLConnection.HTTP_NOT_FOUND && !error.matches("there is no (group|topic) .*")) {
             error = base.getRawPath().isEmpty()
                     ? base + " cannot say why: it is an older release, or runs without the console"
@@ -181,14 +232,14 @@ final class BrokerHttp {
                 .configurationEntries()
                 .get(0)
                 .getOptions();
-        if (login.get("username") == null || login.get("password") == null) {
+        // The password of a delegation token is not that of a user.
+        if (login.get("username") == null
+                || login.get("password") == null
+                || login.containsKey("tokenauth")
+                || !(isEncrypted() || InetAddress.getByName(host).isLoopbackAddress())) {
             return null;
         }
-        if (!isEncrypted() && !InetAddress.getByName(host).isLoopbackAddress()) {
-            throw new StartRefusedException("a password is sent to another machine only with https://");
-        }
-        String pair = login.get("username") + ":" + login.get("password");
-        return "Basic " + Base64.getEncoder().encodeToString(pair.getBytes(StandardCharsets.UTF_8));
+        return HttpLogins.header(String.valueOf(login.get("username")), String.valueOf(login.get("password")));
     }
 
     private boolean isEncrypted() {

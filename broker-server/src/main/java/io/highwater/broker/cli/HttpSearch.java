@@ -67,7 +67,7 @@ final class HttpSearch {
             Asked next = done.take();
             try {
                 String url = url(next.broker, next.settings.get());
-                if (!new BrokerHttp(url, cluster).isOfAnotherCluster(described.id(), next.broker.id())) {
+                if (!new BrokerHttp(url, cluster).isOfAnotherCluster(described.id())) {
                     return url;
                 }
                 problems.add("broker " + next.broker.id() + ": " + url + " leads to another cluster");

@@ -48,9 +48,7 @@ record ImageNode(ImageSettings settings, ImageFormat format, BrokerConfig config
 
     /** What only the metadata of the running node show. */
     List<String> warnings(Broker started) {
-        return config.isBroker()
-                ? StoredPasswords.warnings(started, settings.scramUsers(), settings.usersWithDefaults())
-                : List.of();
+        return config.isBroker() ? StoredPasswords.warnings(started, settings.scramUsers()) : List.of();
     }
 
     /**

@@ -1,10 +1,13 @@
 package io.highwater.broker.cli;
 
+import io.highwater.broker.boot.Reason;
 import io.highwater.broker.boot.StartRefusedException;
 import io.highwater.broker.cli.client.ClusterConnection;
 import io.highwater.broker.cli.local.LocalPorts;
+import io.highwater.broker.security.HttpTickets;
 import io.highwater.coordination.history.Phrases;
 import io.vertx.core.json.JsonObject;
+import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -25,6 +28,8 @@ final class WhyCommand extends Command {
             text("--url URL", "the HTTP port of any broker; by default " + DEFAULT_URL + ", or the local cluster's");
     private final Option<Boolean> json = flag("--json", "print the answer as JSON, with all events");
     private final Option<Boolean> exitCode = flag("--exit-code", "exit with 3 if a finding is trouble");
+    private final Option<Boolean> page =
+            flag("--page", "print the address of the live view instead, with a password that lasts an hour");
 
     WhyCommand() {
         super(
@@ -52,6 +57,9 @@ final class WhyCommand extends Command {
                 !operands.isEmpty() && (operands.size() < 2 || !operands.get(0).matches("group|topic")),
                 "why takes nothing, group NAME or topic NAME");
         exclude(givenUrl, cluster.servers);
+        exclude(page, json);
+        exclude(page, exitCode);
+        refuseIf(page.isGiven() && !operands.isEmpty(), "why --page takes no group or topic");
     }
 
     @Override
@@ -66,6 +74,10 @@ final class WhyCommand extends Command {
                 client = client.at(otherwise.choose(false, cluster.file.isGiven()))
                         .withAcceptedLogin();
             }
+        }
+        if (page.isGiven()) {
+            printPage(url != null ? url : client.namesCluster() ? HttpSearch.find(client) : DEFAULT_URL, client);
+            return 0;
         }
         String query = operands.isEmpty()
                 ? ""
@@ -83,6 +95,20 @@ final class WhyCommand extends Command {
             printFindings(brief, false);
         }
         return exitCode.isGiven() && hasTrouble(report) ? TROUBLE : 0;
+    }
+
+    private void printPage(String url, ClusterConnection client) throws WrongUsageException, InterruptedException {
+        JsonObject unused = ask(url, client, ""); // fails if this user may not see the page
+        try {
+            String ticket = new BrokerHttp(url, client).ticket();
+            print("Open " + url);
+            if (ticket != null) {
+                print("User: " + HttpTickets.USER);
+                print("Password: " + ticket);
+            }
+        } catch (IOException e) {
+            throw new StartRefusedException("cannot get a password for " + url + ": " + Reason.of(e), e);
+        }
     }
 
     static JsonObject ask(String url, ClusterConnection client, String query)

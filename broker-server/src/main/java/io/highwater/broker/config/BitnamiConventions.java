@@ -1,6 +1,7 @@
 package io.highwater.broker.config;
 
 import io.highwater.controlplane.Hosts;
+import io.highwater.controlplane.access.PublicPassword;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,6 +27,7 @@ final class BitnamiConventions {
     private final DraftSettings settings;
     private @Nullable String loginFile;
     private List<FirstUser> firstUsers = List.of();
+    private boolean hasOwnPublicPassword;
 
     /**
      * Completes the settings.
@@ -45,6 +47,7 @@ final class BitnamiConventions {
         variables.nameIgnored(
                 "KAFKA_CLIENT_(LISTENER|LISTENER_NAME|SASL_MECHANISM)", "no settings files for clients are written");
         warnOfPublicPasswordInOwnEntries();
+        refuseStoredPublicPassword();
         boolean hasDefaults = variables.isBitnami() && settingsFile == null;
         if (hasDefaults) {
             defaultReplicas();
@@ -162,10 +165,20 @@ final class BitnamiConventions {
     }
 
     private void warnOfPublicPassword(String place, String entries) {
-        if (Pattern.compile("(password|user_[^\\s=]+)\\s*=\\s*[\"']?" + FirstUser.PUBLIC_PASSWORD + "[\"'\\s;]")
+        if (Pattern.compile("(password|user_[^\\s=]+)\\s*=\\s*[\"']?" + PublicPassword.TEXT + "[\"'\\s;]")
                 .matcher(entries)
                 .find()) {
+            hasOwnPublicPassword = true;
             variables.note("warning: a user in " + place + " has the default password, which is public");
+        }
+    }
+
+    /** Earlier releases have stored it for SCRAM users without a password. It counts only if the user has set it. */
+    private void refuseStoredPublicPassword() {
+        if (!hasOwnPublicPassword
+                && !BitnamiUsers.namesPublicPassword(variables)
+                && settings.protocols().values().stream().anyMatch(DraftSettings::isSasl)) {
+            settings.setDefault(PublicPassword.REFUSED_FOR, String.join(",", BitnamiUsers.possibleNames(variables)));
         }
     }
 

@@ -1,7 +1,7 @@
 package io.highwater.broker.config;
 
-import static io.highwater.broker.config.FirstUser.PUBLIC_PASSWORD;
-
+import io.highwater.controlplane.Hosts;
+import io.highwater.controlplane.access.PublicPassword;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
@@ -17,9 +17,8 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * Makes JAAS entries and first SCRAM users from the variables of Bitnami's image. A user without a password gets that
- * image's public one, with a warning, but not where the container shows that this is not wanted: see {@link #withPassword}
- * and {@link #secure}.
+ * Makes JAAS entries and first SCRAM users from the variables of Bitnami's image. No user gets that image's public
+ * password by default: see {@link #withPassword}.
  */
 final class BitnamiUsers {
     /** All that name users or their passwords. */
@@ -114,6 +113,12 @@ final class BitnamiUsers {
                 .toList();
     }
 
+    /** Whether a variable has the public password. */
+    static boolean namesPublicPassword(ImageVariables variables) {
+        return words(variables, variables.named("KAFKA_(CLIENT|BROKER|INTER_BROKER|CONTROLLER)_PASSWORDS?"))
+                .contains(PublicPassword.TEXT);
+    }
+
     /** Older images have one user in KAFKA_BROKER_USER or KAFKA_CLIENT_USER. */
     private List<User> clients() {
         List<String> userVariables = variables.named("KAFKA_(BROKER_USER|CLIENT_USERS?)");
@@ -150,6 +155,7 @@ final class BitnamiUsers {
         Role role = Role.CLIENT;
         if (settings.namesIn(Listeners.CONTROLLER_NAMES).contains(listener)) {
             role = Role.CONTROLLER;
+            usePlainForRandomPassword(listener, hasLoginFile);
             String mechanisms = settings.get(CONTROLLER_MECHANISM, MECHANISMS);
             settings.setDefault(prefix + MECHANISMS, mechanisms.isEmpty() ? "GSSAPI" : mechanisms);
         } else if (listener.equalsIgnoreCase(
@@ -171,6 +177,19 @@ final class BitnamiUsers {
                 }
                 settings.setDefault(setting, entry(mechanism, roles));
             }
+        }
+    }
+
+    /** A random password changes with each start, but SCRAM would need the stored one. */
+    private void usePlainForRandomPassword(String listener, boolean hasLoginFile) {
+        if (isScram(settings.get(CONTROLLER_MECHANISM))
+                && !hasLoginFile
+                && !settings.hasLoginEntry(listener)
+                && use(Role.CONTROLLER).get(0).password().equals(unknownPassword)) {
+            settings.set(CONTROLLER_MECHANISM, "PLAIN");
+            settings.set(DraftSettings.prefixOf(listener) + MECHANISMS, "PLAIN");
+            warnings.add("this node logs in to its own controller with PLAIN, because SCRAM needs "
+                    + Role.CONTROLLER.passwordVariable);
         }
     }
 
@@ -222,27 +241,50 @@ final class BitnamiUsers {
                 .map(user -> withPassword(user, role))
                 .toList();
         users.stream()
-                .filter(user -> user.password().equals(PUBLIC_PASSWORD))
+                .filter(user -> user.password().equals(PublicPassword.TEXT))
                 .forEach(user -> warnings.add("warning: the user '" + user.name()
                         + "' has the default password, which is public: set your own in " + role.passwordVariable));
         return users;
     }
 
-    /**
-     * A user who has a password in one variable never gets the public one in another role. Nor does a lone broker whose
-     * clients have their own, because no other node has to know its password.
-     */
+    /** A user who has a password in one variable has it in other roles too. Only a lone node can make one up. */
     private User withPassword(User user, Role role) {
-        if (!user.password().isEmpty()) {
-            return user;
+        String given = user.password().isEmpty() ? givenPasswords.get(user.name()) : user.password();
+        if (given != null) {
+            return new User(user.name(), given);
         }
-        boolean isPrivate = role == Role.INTER_BROKER
-                && LoneBroker.appliesTo(settings.all())
-                && !settings.has(Quorum.VOTERS)
-                && !settings.has(Quorum.BOOTSTRAP_SERVERS)
-                && !givenPasswords.isEmpty();
-        return new User(
-                user.name(), givenPasswords.getOrDefault(user.name(), isPrivate ? unknownPassword : PUBLIC_PASSWORD));
+        if (!isAlone()) {
+            throw new InvalidSettingException(
+                    role.passwordVariable,
+                    role.passwordVariable + " is missing: the user '" + user.name()
+                            + "' needs the same password on all nodes. If the cluster has run without that variable,"
+                            + " its password is the public one, " + PublicPassword.TEXT
+                            + ": set that, and then change it");
+        }
+        warnings.add((role == Role.CLIENT ? "warning: no client" : "no other node") + " can log in as '" + user.name()
+                + "', who has a random password: " + role.passwordVariable + " is not set");
+        return new User(user.name(), unknownPassword);
+    }
+
+    /** Whether the settings show no other node. */
+    private boolean isAlone() {
+        List<String> quorum = Listeners.entries(settings.get(Quorum.VOTERS, Quorum.BOOTSTRAP_SERVERS));
+        if (!settings.has(DraftSettings.ROLES)) {
+            return quorum.isEmpty();
+        }
+        return Listeners.entries(settings.get(DraftSettings.ROLES)).containsAll(List.of("broker", "controller"))
+                && quorum.size() <= 1
+                && quorum.stream().allMatch(this::isThisNode)
+                && Stream.of("default.replication.factor", "offsets.topic.replication.factor")
+                        .allMatch(name -> settings.get(name).matches("1?"));
+    }
+
+    /** @param controller an entry of the voters, or of the bootstrap servers */
+    private boolean isThisNode(String controller) {
+        return controller.startsWith(settings.get("node.id", "broker.id") + "@")
+                || Hosts.isLocalhost(Hosts.withoutPort(controller))
+                || (settings.get(Listeners.LISTENERS) + "," + settings.get(Listeners.ADVERTISED))
+                        .contains("://" + controller);
     }
 
     private static boolean isScram(String mechanism) {

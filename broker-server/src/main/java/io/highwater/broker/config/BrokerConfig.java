@@ -129,6 +129,13 @@ public final class BrokerConfig {
         return new BrokerConfig(fromFile, newClusterDefaults, newOfThisBroker);
     }
 
+    /** For the image: unless the settings name an address, HTTP reaches as far as the listeners. */
+    BrokerConfig withHttpBesideListeners() {
+        Map<String, String> settings = new LinkedHashMap<>(fromFile);
+        settings.computeIfAbsent(HttpConfig.HOST, absent -> http().hostBesideListeners());
+        return new BrokerConfig(settings, clusterDefaults, ofThisBroker);
+    }
+
     /** Whether the setting has a value that is not the default. */
     public boolean isSet(String name) {
         return rawValue(name) != null;

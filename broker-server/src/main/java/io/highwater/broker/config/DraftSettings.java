@@ -76,14 +76,6 @@ final class DraftSettings {
         return has(AUTHORIZER) || protocols().values().stream().anyMatch(each -> isSasl(each) || isTls(each));
     }
 
-    /** Whether a client of this listener needs a password, a token or a certificate. */
-    boolean needsLogin(String listener) {
-        String protocol = protocols().getOrDefault(listener, "");
-        return isSasl(protocol)
-                || (isTls(protocol)
-                        && get(prefixOf(listener) + CLIENT_AUTH, CLIENT_AUTH).equalsIgnoreCase("required"));
-    }
-
     /** Whether the listener has a JAAS entry for any mechanism. */
     boolean hasLoginEntry(String listener) {
         return settings.keySet().stream()

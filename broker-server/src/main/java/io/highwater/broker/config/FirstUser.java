@@ -6,9 +6,6 @@ package io.highwater.broker.config;
  * @param mechanism such as {@code SCRAM-SHA-512}
  */
 public record FirstUser(String mechanism, String name, String password) {
-    /** The password that Bitnami's image gives to every user without one. */
-    public static final String PUBLIC_PASSWORD = "bitnami";
-
     /** As the value of {@code --add-scram}. */
     public String asOption() {
         return mechanism + "=[name=" + name + ",password=\"" + password + "\"]";

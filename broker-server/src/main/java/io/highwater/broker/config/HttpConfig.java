@@ -1,22 +1,99 @@
 package io.highwater.broker.config;
 
 import io.highwater.controlplane.Hosts;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 
-/** Where a node answers HTTP, and whose certificate it uses there. */
+/** Where a node answers HTTP, and to whom. By default, HTTP is never more open than the listeners for clients. */
 public record HttpConfig(BrokerConfig config) {
-    static final String LOGIN_REQUIRED = "highwater.http.login.required";
+    public static final String LOGIN_REQUIRED = "highwater.http.login.required";
+    public static final String METRICS_TOKEN_FILE = "highwater.http.metrics.token.file";
 
-    /** {@code highwater.http.login.required}: whether the anonymous user gets only health checks. */
+    static final String HOST = "highwater.http.host";
+
+    /** Whether a visitor without a login gets only the health checks: as set, or else if a listener needs a login. */
     public boolean isLoginRequired() {
-        return config.getBoolean(LOGIN_REQUIRED);
+        return config.isSet(LOGIN_REQUIRED)
+                ? config.getBoolean(LOGIN_REQUIRED)
+                : clientListeners().anyMatch(each -> needsLogin(each) && !hidesNothing(each));
+    }
+
+    /** The login of brokers hides nothing from a local program that may do everything at the first listener. */
+    private boolean hidesNothing(ListenerEndpoint listener) {
+        return listener.name().equals(securityListener())
+                && Hosts.isLocalhost(host())
+                && !hasAuthorizer()
+                && clientListeners().limit(1).noneMatch(this::needsLogin);
+    }
+
+    /**
+     * Whether a client certificate is a login. HTTP trusts the authorities of {@link #securityListener}, but these may
+     * sign certificates for servers only, or for a whole company, while the listeners ask for passwords.
+     */
+    public boolean takesCertificates() {
+        return clientListeners()
+                .anyMatch(each -> each.protocol() == SecurityProtocol.SSL
+                        && !clientAuth(each).equalsIgnoreCase("none")
+                        && truststore(each.name()).equals(truststore(securityListener())));
+    }
+
+    /** Whether the node has ACLs. */
+    public boolean hasAuthorizer() {
+        return !Objects.requireNonNullElse(config.getString("authorizer.class.name"), "")
+                .isEmpty();
+    }
+
+    /** The address for HTTP that reaches as far as the listeners. May ask a name server. */
+    String hostBesideListeners() {
+        return clientListeners().allMatch(each -> isLoopback(each.host())) ? "127.0.0.1" : "0.0.0.0";
+    }
+
+    /** Whether only programs on this machine reach that host. May ask a name server. */
+    public static boolean isLoopback(String host) {
+        try {
+            return !host.isEmpty() && InetAddress.getByName(host).isLoopbackAddress();
+        } catch (UnknownHostException e) {
+            return false;
+        }
+    }
+
+    /** Clients can use the inter-broker listener too. The clients of a dedicated controller are the brokers. */
+    private Stream<ListenerEndpoint> clientListeners() {
+        return (config.isBroker() ? config.brokerListeners() : config.listeners()).stream();
+    }
+
+    private boolean needsLogin(ListenerEndpoint listener) {
+        return switch (listener.protocol()) {
+            case PLAINTEXT -> false;
+            case SSL -> clientAuth(listener).equalsIgnoreCase("required");
+            case SASL_PLAINTEXT, SASL_SSL -> true;
+        };
+    }
+
+    private String clientAuth(ListenerEndpoint listener) {
+        return ofListener(listener.name(), DraftSettings.CLIENT_AUTH, "none");
+    }
+
+    private List<String> truststore(String listener) {
+        return List.of(
+                ofListener(listener, "ssl.truststore.location", ""),
+                ofListener(listener, "ssl.truststore.certificates", ""));
+    }
+
+    private String ofListener(String listener, String name, String otherwise) {
+        String own = config.rawValue(DraftSettings.prefixOf(listener) + name);
+        return Objects.requireNonNullElse(own == null ? config.rawValue(name) : own, otherwise)
+                .strip();
     }
 
     /** {@code highwater.http.host}, without the brackets that an IPv6 address may have there. */
     public String host() {
-        return Hosts.plain(Objects.requireNonNull(config.getString("highwater.http.host")));
+        return Hosts.plain(Objects.requireNonNull(config.getString(HOST)));
     }
 
     /** {@code highwater.http.port}: -1 means no HTTP, 0 any free port. */

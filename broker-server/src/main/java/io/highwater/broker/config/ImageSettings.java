@@ -101,7 +101,7 @@ public final class ImageSettings {
         if (format.clusterId() != null) {
             given.put(ImageFormat.CLUSTER_ID, format.clusterId());
         }
-        return BrokerConfig.ofGiven(given, isWhole, variables::note);
+        return BrokerConfig.ofGiven(given, isWhole, variables::note).withHttpBesideListeners();
     }
 
     /** Whether the settings are those of a broker with ZooKeeper, and so of Kafka 3 or older. */
@@ -117,11 +117,6 @@ public final class ImageSettings {
     /** The SCRAM users that the variables name, also on a node that does not store them. */
     public List<FirstUser> scramUsers() {
         return bitnami.firstUsers();
-    }
-
-    /** The users to whom an earlier start may have given {@link FirstUser#PUBLIC_PASSWORD}. */
-    public List<String> usersWithDefaults() {
-        return BitnamiUsers.possibleNames(variables);
     }
 
     /** Describes where the settings come from. */

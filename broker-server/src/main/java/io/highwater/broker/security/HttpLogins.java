@@ -198,7 +198,7 @@ public final class HttpLogins implements AutoCloseable {
      */
     public KafkaPrincipal principal(@Nullable SSLSession session, @Nullable String authorization, InetAddress address)
             throws IOException {
-        if (authorization != null && authorization.startsWith(BASIC)) {
+        if (authorization != null && hasPassword(authorization)) {
             String key = key(authorization, address);
             KafkaPrincipal user = remembered.getIfPresent(key);
             if (user == null) {
@@ -220,6 +220,11 @@ public final class HttpLogins implements AutoCloseable {
         } finally {
             Utils.maybeCloseQuietly(builder, "a principal builder");
         }
+    }
+
+    /** Whether {@link #principal} takes the user from this header, and not from the connection. */
+    public static boolean hasPassword(@Nullable String authorization) {
+        return authorization != null && authorization.startsWith(BASIC);
     }
 
     /** Whether {@link #principal} has to check a password, which takes a processor some milliseconds. */
@@ -278,9 +283,12 @@ public final class HttpLogins implements AutoCloseable {
                 .getOptions();
         Object name = options.get("username");
         Object password = options.get("password");
-        return name == null || password == null
-                ? null
-                : BASIC + Base64.getEncoder().encodeToString((name + ":" + password).getBytes(StandardCharsets.UTF_8));
+        return name == null || password == null ? null : header(name.toString(), password.toString());
+    }
+
+    /** The value of the header Authorization for Basic authentication. */
+    public static String header(String name, String password) {
+        return BASIC + Base64.getEncoder().encodeToString((name + ":" + password).getBytes(StandardCharsets.UTF_8));
     }
 
     private static KafkaPrincipal converse(SaslClient client, SaslExchange server, String mechanism)

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.net.LogLines;
 import io.highwater.broker.peer.ListenerProbe;
+import io.highwater.broker.security.HttpLogins;
 import io.highwater.broker.security.TestCertificate;
 import io.highwater.broker.security.TestCertificates;
 import io.highwater.replication.health.FencingEffect.Outcome;
@@ -14,6 +15,7 @@ import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
+import java.net.URLConnection;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -186,7 +188,9 @@ class SecuredBrokerTest {
 
     private static List<String> failedAuthentications() throws IOException {
         URI metrics = URI.create("http://127.0.0.1:" + broker.ports().get("highwater.http.port") + "/metrics");
-        try (InputStream in = metrics.toURL().openStream()) {
+        URLConnection scrape = metrics.toURL().openConnection();
+        scrape.setRequestProperty("Authorization", HttpLogins.header("alice", "secret"));
+        try (InputStream in = scrape.getInputStream()) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8)
                     .lines()
                     .filter(line -> line.contains("failed_authentication_total{"))

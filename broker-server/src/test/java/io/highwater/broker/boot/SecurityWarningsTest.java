@@ -12,8 +12,6 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 class SecurityWarningsTest {
     private static final String AUTHORIZER = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
@@ -38,28 +36,6 @@ class SecurityWarningsTest {
         assertThat(SecurityWarnings.of(config("127.0.0.1", "PLAINTEXT", Map.of()), now))
                 .isEmpty();
         assertThat(SecurityWarnings.of(config("localhost", "PLAINTEXT", Map.of()), now))
-                .isEmpty();
-    }
-
-    @ParameterizedTest
-    @CsvSource({"OAUTHBEARER, 1", "GSSAPI, 1", "SCRAM-SHA-256, 1", "PLAIN, 0"})
-    void brokersWithoutAPasswordForHttpNeedAToken(String mechanism, int warnings) {
-        Map<String, String> settings = new HashMap<>(Map.of(
-                "authorizer.class.name",
-                AUTHORIZER,
-                "highwater.http.port",
-                "9094",
-                "sasl.enabled.mechanisms",
-                mechanism,
-                "sasl.mechanism.inter.broker.protocol",
-                mechanism));
-
-        assertThat(SecurityWarnings.of(config("127.0.0.1", "SASL_PLAINTEXT", settings), now))
-                .hasSize(warnings)
-                .allMatch(warning -> warning.contains("highwater.http.token"));
-
-        settings.put("highwater.http.token", "secret");
-        assertThat(SecurityWarnings.of(config("127.0.0.1", "SASL_PLAINTEXT", settings), now))
                 .isEmpty();
     }
 

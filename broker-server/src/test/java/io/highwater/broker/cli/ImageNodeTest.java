@@ -34,8 +34,11 @@ import javax.net.ssl.SSLContext;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -45,6 +48,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes that start in this JVM from the variables of a container. */
 @EnabledOnOs(OS.LINUX)
@@ -142,7 +146,7 @@ class ImageNodeTest {
         assertThat(visitors.get(0).mayGet("/healthz", http, isHttps)).isTrue();
         assertThat(visitors.get(0).mayGet("/metrics", http, isHttps))
                 .as("a scrape without a user")
-                .isEqualTo(node.config().http().isLoginRequired());
+                .isFalse();
         if (setup.isBitnami() || !setup.mechanism().startsWith("SCRAM")) { // the others cannot name SCRAM users
             boolean hasToken = setup.mechanism().equals("OAUTHBEARER");
             PortVisitor owner = new PortVisitor(
@@ -153,21 +157,66 @@ class ImageNodeTest {
     }
 
     @Test
-    void aStoredDefaultPasswordIsAnnouncedAfterTheVariablesHaveChanged() throws Exception {
-        describe(new Setup(Style.OLD_BITNAMI, "SCRAM-SHA-256", false, true), new TestCertificates(root).issue("shop"));
+    void aStoredPublicPasswordCountsOnlyWhileAVariableHasIt() throws Exception {
+        TestCertificate certificate = new TestCertificates(root).issue("shop");
+        describe(new Setup(Style.OLD_BITNAMI, "SCRAM-SHA-256", false, true), certificate);
+        PortVisitor visitor = new PortVisitor(tls(certificate.trustSettings()), "SCRAM-SHA-256", "user", "bitnami");
         List<String> own = List.copyOf(variables);
-        variables.removeIf(variable -> variable.matches("KAFKA_BROKER_(USER|PASSWORD)=.*"));
+        variables.addAll(List.of("KAFKA_BROKER_USER=user", "KAFKA_BROKER_PASSWORD=bitnami"));
         ImageNode first = node();
         assertThat(first.warnings(start(first))).isEmpty();
+        assertThat(visitor.mayCreateTopic(port, false)).isTrue();
         started.remove(0).stop();
 
         variables.addAll(own);
         ImageNode second = node();
+        Broker broker = start(second);
 
-        assertThat(second.warnings(start(second)))
-                .satisfiesExactly(
-                        line -> assertThat(line).startsWith("the SCRAM-SHA-256 user 'shop' does not have the password"),
-                        line -> assertThat(line).startsWith("the SCRAM-SHA-256 user 'user' has the default password"));
+        assertThat(visitor.mayCreateTopic(port, false)).isFalse();
+        assertThat(visitor.mayGet("/metrics", broker.ports().get("highwater.http.port"), false))
+                .isFalse();
+        assertThat(second.warnings(broker))
+                .singleElement()
+                .asString()
+                .startsWith("the SCRAM-SHA-256 user 'shop' does not have the password");
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @ValueSource(strings = {"PLAIN", "SCRAM-SHA-256"})
+    void aLoneNodeWithRandomPasswordsCommitsTransactionsAlsoAfterARestart(String mechanism) throws Exception {
+        describe(new Setup(Style.BITNAMI, mechanism, false, false), new TestCertificates(root).issue("shop"));
+        variables.removeIf(variable -> variable.matches("KAFKA_(INTER_BROKER|CONTROLLER)_PASSWORD=.*"));
+        variables.addAll(List.of(
+                "KAFKA_CFG_SASL_MECHANISM_CONTROLLER_PROTOCOL=" + mechanism,
+                "KAFKA_CFG_TRANSACTION_STATE_LOG_NUM_PARTITIONS=1"));
+        Map<String, Object> client = Map.of(
+                "bootstrap.servers",
+                "127.0.0.1:" + port,
+                "security.protocol",
+                "SASL_PLAINTEXT",
+                "sasl.mechanism",
+                mechanism,
+                "sasl.jaas.config",
+                MODULE.formatted(mechanism.equals("PLAIN") ? "plain.Plain" : "scram.Scram", OWN_USER),
+                "transactional.id",
+                "shop");
+        List<Long> offsets = new ArrayList<>();
+
+        for (int run = 0; run < 2; run++) {
+            start(node());
+            try (KafkaProducer<String, String> producer =
+                    new KafkaProducer<>(client, new StringSerializer(), new StringSerializer())) {
+                producer.initTransactions();
+                producer.beginTransaction();
+                offsets.add(
+                        producer.send(new ProducerRecord<>("orders", "a")).get().offset());
+                producer.commitTransaction();
+            }
+            started.remove(0).stop();
+        }
+
+        assertThat(offsets).containsExactly(0L, 2L); // the marker is between them
     }
 
     @Test

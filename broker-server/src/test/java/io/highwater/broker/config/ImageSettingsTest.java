@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.highwater.broker.config.ImageSettings.Purpose;
+import io.highwater.controlplane.access.PublicPassword;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
@@ -180,12 +181,50 @@ class ImageSettingsTest {
     }
 
     @Test
-    void aDefaultPasswordIsAnnouncedAlsoAfterTheFirstStart() throws IOException {
+    void aPublicPasswordOfTheUserIsAnnouncedAlsoAfterTheFirstStart() throws IOException {
         container.write("data/meta.properties", "cluster.id=own\n");
 
-        assertThat(run(SASL, "KAFKA_LOG_DIRS=" + root + "/data"))
+        assertThat(run(SASL, "KAFKA_LOG_DIRS=" + root + "/data", "KAFKA_CLIENT_PASSWORDS=bitnami"))
+                .noneMatch(line -> line.startsWith(PublicPassword.REFUSED_FOR))
                 .filteredOn(line -> line.startsWith("warning: the user 'user' has the default password"))
                 .hasSize(2);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "KAFKA_CFG_CONTROLLER_QUORUM_VOTERS=0@kafka:9093 | true",
+                "KAFKA_CFG_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS=localhost:9093 | true",
+                "KAFKA_CFG_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS=other:9093 | false",
+                "KAFKA_CFG_CONTROLLER_QUORUM_VOTERS=0@a:9093,1@b:9093,2@c:9093 | false",
+                "KAFKA_CFG_OFFSETS_TOPIC_REPLICATION_FACTOR=3 | false"
+            })
+    void aMissingPasswordIsRandomOnALoneNodeAndEndsAnyOther(String quorum, boolean isAlone) {
+        List<String> passwords =
+                List.of("KAFKA_CLIENT_PASSWORDS", "KAFKA_INTER_BROKER_PASSWORD", "KAFKA_CONTROLLER_PASSWORD");
+        for (String mechanism : List.of("PLAIN", "SCRAM-SHA-512")) {
+            for (String missing : passwords) {
+                String[] variables = Stream.concat(
+                                passwords.stream()
+                                        .filter(name -> !name.equals(missing))
+                                        .map(name -> name + "=own"),
+                                Stream.of(
+                                        quorum,
+                                        SASL.replace("CONTROLLER:", "CONTROLLER:SASL_"),
+                                        "KAFKA_CLIENT_USERS=app",
+                                        "KAFKA_CFG_SASL_MECHANISM_INTER_BROKER_PROTOCOL=" + mechanism,
+                                        "KAFKA_CFG_SASL_MECHANISM_CONTROLLER_PROTOCOL=" + mechanism))
+                        .toArray(String[]::new);
+                if (!isAlone) {
+                    assertThatThrownBy(() -> run(variables)).hasMessageContaining(missing);
+                } else {
+                    assertThat(String.join("\n", run(variables)))
+                            .contains("random password: " + missing)
+                            .doesNotContain("bitnami\"");
+                }
+            }
+        }
     }
 
     @Test
@@ -199,9 +238,9 @@ class ImageSettingsTest {
 
     @Test
     void noDefaultUserIsAddedToLoginsOfOnesOwn() {
-        assertThat(run(SASL)).contains("SCRAM-SHA-512=[name=user,password=\"bitnami\"]");
+        assertThat(run(SASL)).anyMatch(line -> line.contains("user_user"));
         assertThat(run(SASL, "KAFKA_CFG_LISTENER_NAME_PLAINTEXT_PLAIN_SASL_JAAS_CONFIG=mine"))
-                .noneMatch(line -> line.contains("bitnami\""));
+                .noneMatch(line -> line.contains("user_user"));
 
         loginFile = "mine";
         assertThat(run(SASL)).noneMatch(line -> line.contains("sasl.jaas.config") || line.contains("[name="));
@@ -221,21 +260,8 @@ class ImageSettingsTest {
         List<String> lines = run(VOTERS, "KAFKA_HIGHWATER_HTTP_HOST=" + (variable == null ? "" : variable));
 
         assertThat(lines).contains("highwater.http.host=" + host);
-        assertThat(lines.toString().contains("is ignored, and HTTP listens on all addresses"))
+        assertThat(lines.toString().contains("is ignored, because this container does not have"))
                 .isEqualTo(inFile.equals("192.0.2.1"));
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "KAFKA_BROKER_RACK=a, true",
-        "KAFKA_HIGHWATER_HTTP_HOST=0.0.0.0, false",
-        "KAFKA_HIGHWATER_HTTP_TOKEN=own, false",
-        "KAFKA_HIGHWATER_HTTP_LOGIN_REQUIRED=false, false",
-        "'" + PROTOCOL + "PLAINTEXT', false"
-    })
-    void httpNeedsALoginBesideClosedListenersUnlessTheUserDecides(String variable, boolean needsLogin) {
-        assertThat(run(SASL, variable).contains("highwater.http.login.required=true"))
-                .isEqualTo(needsLogin);
     }
 
     @Test
@@ -292,17 +318,6 @@ class ImageSettingsTest {
         container.write("opt/highwater/conf/kafka_jaas.conf", "Client {};");
 
         assertThat(run()).contains("node.id=0");
-    }
-
-    @ParameterizedTest
-    @CsvSource({"User:shop, false", "User:ANONYMOUS, true", "User:shop; User:ANONYMOUS, true"})
-    void anAuthorizerThatAllowsTheAnonymousUserEverythingDoesNotCloseHttp(String superUsers, boolean needsLogin) {
-        List<String> lines = run(
-                SASL,
-                "KAFKA_CFG_AUTHORIZER_CLASS_NAME=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
-                "KAFKA_CFG_SUPER_USERS=" + superUsers);
-
-        assertThat(lines.contains("highwater.http.login.required=true")).isEqualTo(needsLogin);
     }
 
     /** The settings, the options of the format, its users, and the notes. */

@@ -3,12 +3,20 @@ package io.highwater.broker.scripts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.highwater.broker.cli.client.BrokerConnections;
+import io.highwater.broker.cli.client.ClusterConnection;
+import io.highwater.broker.peer.HttpTicketField;
+import io.highwater.broker.security.HttpTickets;
 import io.highwater.broker.security.TestCertificate;
 import io.highwater.broker.security.TestCertificates;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,7 +32,9 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
+import org.apache.kafka.common.requests.DescribeClusterRequest;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
@@ -97,10 +107,12 @@ class InstalledBrokerTest {
                 "KafkaServer { " + keytabLogin(installation.path("keytab"), "kafka/localhost") + " };");
         int port = freePort();
         int jmxPort = freePort();
+        int httpPort = freePort();
         List<String> variables = node(port, "SASL_PLAINTEXT", "PLAINTEXT");
         variables.addAll(List.of(
                 "KAFKA_CFG_SASL_ENABLED_MECHANISMS=GSSAPI",
                 "KAFKA_CFG_SASL_KERBEROS_SERVICE_NAME=kafka",
+                "KAFKA_CFG_HIGHWATER_HTTP_PORT=" + httpPort,
                 "JMX_PORT=" + jmxPort,
                 "KAFKA_JMX_HOSTNAME=127.0.0.1",
                 "KAFKA_OPTS=-Dcom.sun.management.jmxremote.host=127.0.0.1 -Djava.security.auth.login.config="
@@ -119,12 +131,33 @@ class InstalledBrokerTest {
                         keytabLogin(directory + "/keytab", "app"));
 
                 assertThat(kdc.output()).contains("app@EXAMPLE.TEST for kafka/localhost@EXAMPLE.TEST");
+                assertOnlyATicketOpensHttp(port, httpPort);
                 try (JMXConnector jmx = JMXConnectorFactory.connect(
                         new JMXServiceURL("service:jmx:rmi:///jndi/rmi://127.0.0.1:" + jmxPort + "/jmxrmi"))) {
                     assertThat(jmx.getMBeanServerConnection().getDomains()).contains("java.lang");
                 }
             }
         }
+    }
+
+    private void assertOnlyATicketOpensHttp(int port, int httpPort) throws Exception {
+        ClusterConnection client = ClusterConnection.of(Map.of(
+                "security.protocol", "SASL_PLAINTEXT",
+                "sasl.kerberos.service.name", "kafka",
+                "sasl.jaas.config", keytabLogin(directory + "/keytab", "app")));
+        HttpRequest.Builder scrape = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + httpPort + "/metrics"));
+        HttpClient http = HttpClient.newHttpClient();
+        assertThat(http.send(scrape.build(), BodyHandlers.discarding()).statusCode())
+                .isEqualTo(401);
+
+        try (BrokerConnections brokers = client.brokers("app")) {
+            String ticket = HttpTicketField.read(brokers.send(
+                    new Node(0, "localhost", port), new DescribeClusterRequest.Builder(HttpTicketField.request())));
+            scrape.header("Authorization", HttpTickets.header(ticket));
+        }
+
+        assertThat(http.send(scrape.build(), BodyHandlers.discarding()).statusCode())
+                .isEqualTo(200);
     }
 
     private List<String> node(int port, String protocol, String controllerProtocol) throws IOException {

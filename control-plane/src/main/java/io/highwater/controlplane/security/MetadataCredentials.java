@@ -1,6 +1,7 @@
 package io.highwater.controlplane.security;
 
 import io.highwater.controlplane.access.Credentials;
+import io.highwater.controlplane.access.PublicPassword;
 import io.highwater.controlplane.quorum.Faults;
 import io.highwater.controlplane.quorum.StaticConfig;
 import java.util.ArrayList;
@@ -29,7 +30,13 @@ final class MetadataCredentials {
 
     MetadataCredentials(StaticConfig config) {
         DelegationTokenCache tokenCache = new DelegationTokenCache(ScramMechanism.mechanismNames());
-        users = new CredentialProvider(ScramMechanism.mechanismNames(), tokenCache);
+        users = new ScramUsers(
+                List.copyOf(ScramMechanism.mechanismNames()),
+                tokenCache,
+                List.of(config.given()
+                        .getOrDefault(PublicPassword.REFUSED_FOR, "")
+                        .strip()
+                        .split("\\s*,\\s*", -1)));
         tokens = new DelegationTokenManager(config.delegationTokens(), tokenCache);
     }
 

@@ -79,9 +79,9 @@ class OtherClusterIT {
                 .describe(List.of())
                 .id();
 
-        assertThat(http(other, 1).isOfAnotherCluster(id, 1)).isTrue();
-        assertThat(http(meant, 1).isOfAnotherCluster(id, 1)).isFalse();
-        assertThat(http(meant, 2).isOfAnotherCluster(id, 1)).isFalse();
+        assertThat(http(other, 1).isOfAnotherCluster(id)).isTrue();
+        assertThat(http(meant, 1).isOfAnotherCluster(id)).isFalse();
+        assertThat(http(meant, 2).isOfAnotherCluster(id)).isFalse();
     }
 
     @Test

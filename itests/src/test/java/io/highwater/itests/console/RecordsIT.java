@@ -315,7 +315,9 @@ class RecordsIT {
                                 .as("%s%s with %s", topic, route, login)
                                 .isIn(may ? List.of(route.startsWith("/0/0") ? 404 : 200) : List.of(401, 403));
                     }
-                    boolean seesSettings = !hasAuthorizer || (topic.equals("orders") && login.equals(basic("watcher")));
+                    boolean seesSettings = hasAuthorizer
+                            ? topic.equals("orders") && login.equals(basic("watcher"))
+                            : hasToken || login.startsWith("Basic ");
                     assertThat(get(cluster, "/api/settings/" + topic, login, "Cookie", cookie)
                                     .statusCode())
                             .as("settings of %s with %s", topic, login)

@@ -185,7 +185,7 @@ class HttpCostIT {
     /** Ever new connections, each with thousands of requests that need no login. */
     private void flood() throws Exception {
         byte[] requests =
-                "GET /healthz HTTP/1.1\r\nHost: a\r\n\r\n".repeat(3_000).getBytes(ISO_8859_1);
+                "GET /healthz HTTP/1.1\r\nHost: localhost\r\n\r\n".repeat(3_000).getBytes(ISO_8859_1);
         for (int round = 0; round < 3; round++) {
             try (HttpCrowd crowd = new HttpCrowd(http, Loopback.assume("127.0.0.3"))) {
                 for (int i = 0; i < CROWD; i++) {

@@ -85,6 +85,7 @@ class PasswordChangeIT {
                         listener.name.controller.sasl.enabled.mechanisms=PLAIN
                         sasl.mechanism.controller.protocol=PLAIN
                         authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
+                        highwater.http.login.required=false
                         broker.heartbeat.interval.ms=200
                         default.replication.factor=3
                         min.insync.replicas=2

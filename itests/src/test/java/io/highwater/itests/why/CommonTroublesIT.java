@@ -99,7 +99,8 @@ class CommonTroublesIT {
         certificate = certificates.issue("broker");
         trust = Files.writeString(
                 directory.resolve("client.properties"),
-                "ssl.truststore.type=PEM\nssl.truststore.location=" + certificates.authority() + "\n");
+                "ssl.truststore.type=PEM\nssl.truststore.location=" + certificates.authority() + "\nsasl.jaas.config="
+                        + PLAIN + "username=alice password=right;\n");
         HighwaterTestCluster.Builder builder = HighwaterTestCluster.builder()
                 .config("highwater.http.port", "0")
                 .config("listener.security.protocol.map", "PLAINTEXT:SASL_SSL,CONTROLLER:PLAINTEXT")

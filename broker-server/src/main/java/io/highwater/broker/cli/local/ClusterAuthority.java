@@ -46,6 +46,26 @@ public final class ClusterAuthority {
         if (!Files.exists(file(ADMIN + ".properties"))) {
             addUser(ADMIN);
         }
+        if (!Files.exists(file("metrics-token"))) {
+            Files.writeString(file("prometheus.yml"), scrapeSettings());
+            Files.writeString(file("metrics-token"), Uuid.randomUuid() + "\n");
+        }
+    }
+
+    /** Prometheus looks for the files beside its settings. */
+    private String scrapeSettings() {
+        return """
+            global: {scrape_interval: 15s}
+            scrape_configs:
+              - job_name: highwater
+                scheme: https
+                tls_config: {ca_file: ca.pem}
+                authorization: {credentials_file: metrics-token}
+                static_configs:
+                  - targets: [%s]
+            """.formatted(folder.ids().stream()
+                .map(id -> "'" + ClusterFolder.HOST + ":" + folder.httpPort(id) + "'")
+                .collect(Collectors.joining(", ")));
     }
 
     /** Makes a certificate, and the settings for clients. The name has no space. */

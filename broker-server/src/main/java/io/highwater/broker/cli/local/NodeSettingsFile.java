@@ -80,6 +80,7 @@ final class NodeSettingsFile {
             ssl.principal.mapping.rules=RULE:^CN=([^,]+)$/$1/,DEFAULT
             authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
             super.users=User:admin;User:broker
+            highwater.http.metrics.token.file=../security/metrics-token
             """.formatted(password);
     }
 }

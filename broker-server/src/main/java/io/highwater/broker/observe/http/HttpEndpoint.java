@@ -131,6 +131,7 @@ public final class HttpEndpoint {
         context.runOnContext(there -> connections.watch(vertx));
         context.runOnContext(there -> new HostResolver(vertx)
                 .resolve(host)
+                .onSuccess(guard::listensOn)
                 .compose(address -> newServer.listen(port, address))
                 .onSuccess(connections::listening)
                 .onComplete(listening));
@@ -141,6 +142,11 @@ public final class HttpEndpoint {
                         "highwater.http.port: cannot listen on " + Hosts.withPort(host, port) + ": "
                                 + cause.getMessage(),
                         cause)));
+    }
+
+    /** From now on this token is enough for {@code /metrics}. */
+    public void admitScrapesWith(MetricsToken token) {
+        guard.admitScrapesWith(token);
     }
 
     /** Reads the certificates as {@link #start} does, and opens nothing. */
@@ -225,11 +231,13 @@ public final class HttpEndpoint {
     }
 
     private void handle(HttpServerRequest request) {
-        if (!guard.admits(request)) {
+        if (!guard.admits(request) || !router.isForThisNode(request)) {
             return;
         }
         HttpRights asked = rights;
-        if (asked == null || (guard.needsNoUser(request) && !HttpRights.needsRightOnTopic(request))) {
+        if (asked == null
+                || !asked.knowsUsers()
+                || (guard.needsNoUser(request) && !asked.needsUserBesideToken(request))) {
             route(request);
             return;
         }
@@ -315,7 +323,7 @@ public final class HttpEndpoint {
 
     /** The text may name paths and limits. Where other routes need a login for these, only the cause is given. */
     private String line(Condition condition) {
-        boolean needsLogin = rights != null || security.token() != null;
+        boolean needsLogin = (rights != null && rights.knowsUsers()) || security.token() != null;
         return needsLogin ? condition.cause() : Phrases.printable(condition.cause() + ": " + condition.text());
     }
 

@@ -1,10 +1,12 @@
 package io.highwater.broker.observe.http;
 
+import io.highwater.broker.config.HttpConfig;
 import io.vertx.core.http.Cookie;
 import io.vertx.core.http.CookieSameSite;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Refuses requests without the token. It comes in a header, or in the cookie that a browser gets once it has opened the
@@ -18,20 +20,40 @@ final class HttpGuard {
     private static final int UNAUTHORIZED = 401;
     private static final int FORBIDDEN = 403;
 
-    /** Answered under any name in the Host header: scrapes and probes use names that only their own network knows. */
-    private static final Set<String> OPEN_TO_ANY_NAME = Set.of("/metrics", "/healthz", "/readyz", InSyncRoute.PATH);
-
     private final HttpSecurity security;
     private final HostNames names;
+    private volatile boolean isOnLoopback = true;
+    private volatile @Nullable MetricsToken metricsToken;
 
     HttpGuard(HttpSecurity security) {
         this.security = security;
         this.names = new HostNames(security.hostNames());
     }
 
-    /** Whether a request needs no user: it asks for health, or it has shown the token. */
+    /** @param address an IP address */
+    void listensOn(String address) {
+        isOnLoopback = HttpConfig.isLoopback(address);
+    }
+
+    void admitScrapesWith(MetricsToken token) {
+        metricsToken = token;
+    }
+
+    private boolean isScrapeWithToken(HttpServerRequest request) {
+        MetricsToken token = metricsToken;
+        return token != null
+                && request.path().equals(MetricsRoute.PATH)
+                && token.isIn(request.getHeader("Authorization"));
+    }
+
+    /** Scrapes and probes from other machines use names that only their own network knows. */
+    private boolean takesAnyName(HttpServerRequest request) {
+        return !isOnLoopback && (isForEverybody(request) || request.path().equals(MetricsRoute.PATH));
+    }
+
+    /** Whether a request needs no user: it asks for health, or it has shown a token. */
     boolean needsNoUser(HttpServerRequest request) {
-        return security.token() != null || isForEverybody(request);
+        return security.token() != null || isForEverybody(request) || isScrapeWithToken(request);
     }
 
     /** Whether a request asks for health, which shows no right. */
@@ -41,9 +63,10 @@ final class HttpGuard {
 
     /** True if the request may go on; otherwise it has been answered. */
     boolean admits(HttpServerRequest request) {
-        if (security.isOpen()
-                && !OPEN_TO_ANY_NAME.contains(request.path())
-                && !names.contain(request.getHeader("Host"))) {
+        if (isScrapeWithToken(request)) {
+            return true;
+        }
+        if (security.isOpen() && !takesAnyName(request) && !names.contain(request.getHeader("Host"))) {
             Answers.error(
                     request,
                     FORBIDDEN,

@@ -7,6 +7,10 @@ import io.highwater.broker.observe.history.BrokerHistory;
 import io.highwater.broker.observe.history.HistoryQuery;
 import io.highwater.broker.observe.status.Peers;
 import io.highwater.broker.peer.HostResolver;
+import io.highwater.broker.peer.HttpTicketField;
+import io.highwater.broker.peer.PeerRequest;
+import io.highwater.broker.peer.PeerRequests;
+import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.BrokerView;
 import io.highwater.controlplane.Hosts;
 import io.highwater.coordination.history.Phrases;
@@ -38,6 +42,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.apache.kafka.common.Endpoint;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -89,6 +94,9 @@ public final class HttpPeers implements Peers {
 
     private boolean closed;
 
+    /** Null until this broker can call the listeners of others. */
+    private volatile @Nullable PeerRequests listeners;
+
     /** Opens no connection yet; they will be on the event loop of the context. */
     public HttpPeers(Context context, HttpSecurity security, AnswerThread thread, String clusterId) {
         this.context = context;
@@ -99,6 +107,11 @@ public final class HttpPeers implements Peers {
         this.clusterId = clusterId;
     }
 
+    /** From now on, a broker that refuses a request is asked for a ticket at its inter-broker listener. */
+    public void getTicketsBy(PeerRequests requests) {
+        listeners = requests;
+    }
+
     /** What is known of one registration of a broker. */
     private static final class Peer {
         final long brokerEpoch;
@@ -107,6 +120,7 @@ public final class HttpPeers implements Peers {
         volatile @Nullable Silence whySilent;
         final AtomicBoolean tried = new AtomicBoolean();
         volatile String lastFailure = "";
+        final PeerTicket ticket = new PeerTicket(Clock.SYSTEM);
 
         Peer(long brokerEpoch) {
             this.brokerEpoch = brokerEpoch;
@@ -142,6 +156,15 @@ public final class HttpPeers implements Peers {
     /** The broker runs, but has no room or is not ready for the question. */
     private static final class BusyException extends IOException {
         private static final long serialVersionUID = 1;
+    }
+
+    /** The broker does not know this one, or gives it no right. */
+    private static final class RefusedException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        RefusedException(int status) {
+            super("it answers " + status);
+        }
     }
 
     @Override
@@ -256,13 +279,10 @@ public final class HttpPeers implements Peers {
                 .setIdleTimeout(timeoutMs)
                 .putHeader("Content-Type", Answers.JSON)
                 .putHeader(WrongNode.HEADER, WrongNode.name(clusterId, broker.id()));
-        String authorization = security.authorization(isEncrypted);
-        if (authorization != null) {
-            options.putHeader("Authorization", authorization);
-        }
         Buffer text = body == null ? Buffer.buffer() : Buffer.buffer(Json.write(body));
         CompletableFuture<@Nullable T> answer = new CompletableFuture<>();
-        to.context.runOnContext(hopped -> send(to.client, options, text, timeoutMs)
+        to.context.runOnContext(hopped -> sendAsThisBroker(to.client, broker, options, text, timeoutMs)
+                .timeout(timeoutMs, TimeUnit.MILLISECONDS)
                 .onComplete(got -> thread.execute(() -> {
                     T read = null;
                     Throwable failure = got.cause();
@@ -282,8 +302,41 @@ public final class HttpPeers implements Peers {
         return answer;
     }
 
-    private Future<Buffer> send(HttpClient client, RequestOptions options, Buffer body, int timeoutMs) {
+    /** The token, password or certificate comes first: it works while the other broker's listeners are closed. */
+    private Future<Buffer> sendAsThisBroker(
+            HttpClient client, BrokerView broker, RequestOptions options, Buffer body, int timeoutMs) {
         long askedAtNanos = System.nanoTime();
+        PeerTicket ticket = peer(broker).ticket;
+        String known = ticket.current();
+        String authorization = known == null ? security.authorization(options.isSsl()) : known;
+        if (authorization != null) {
+            options.putHeader("Authorization", authorization);
+        }
+        return send(client, options, body, askedAtNanos, timeoutMs).recover(failure -> {
+            PeerRequests requests = listeners;
+            if (!(failure instanceof RefusedException) || requests == null || security.token() != null) {
+                return Future.failedFuture(failure);
+            }
+            return ticket.replace(authorization, () -> askForTicket(requests, broker))
+                    .transform(header -> header.failed()
+                            ? Future.failedFuture(new IOException(failure.getMessage() + ", and gives no ticket"))
+                            : send(
+                                    client,
+                                    options.putHeader("Authorization", header.result()),
+                                    body,
+                                    askedAtNanos,
+                                    timeoutMs));
+        });
+    }
+
+    private Future<String> askForTicket(PeerRequests requests, BrokerView broker) {
+        Future<String> ticket = requests.send(broker.id(), PeerRequest.of(HttpTicketField.request(), ApiMessage.class))
+                .map(response -> Objects.requireNonNull(HttpTicketField.read(response), "the response has no ticket"));
+        return Future.fromCompletionStage(ticket.toCompletionStage(), context);
+    }
+
+    private Future<Buffer> send(
+            HttpClient client, RequestOptions options, Buffer body, long askedAtNanos, int timeoutMs) {
         // The name stays in the options, for the Host header and the check of the certificate.
         return hosts.connect(
                         Hosts.plain(options.getHost()),
@@ -292,13 +345,13 @@ public final class HttpPeers implements Peers {
                 .compose(request -> System.nanoTime() - askedAtNanos < TimeUnit.MILLISECONDS.toNanos(timeoutMs)
                         ? request.send(body)
                         : tooLate(request))
-                .compose(response -> response.statusCode() == OK
-                        ? response.body()
-                        : Future.<Buffer>failedFuture(
-                                response.statusCode() == BUSY
-                                        ? new BusyException()
-                                        : new IOException("it answers " + response.statusCode())))
-                .timeout(timeoutMs, TimeUnit.MILLISECONDS);
+                .compose(response -> switch (response.statusCode()) {
+                    case OK -> response.body();
+                    case BUSY -> Future.failedFuture(new BusyException());
+                    case HttpRights.UNAUTHORIZED, HttpRights.FORBIDDEN ->
+                        Future.failedFuture(new RefusedException(response.statusCode()));
+                    default -> Future.failedFuture(new IOException("it answers " + response.statusCode()));
+                });
     }
 
     private static Future<HttpClientResponse> tooLate(HttpClientRequest request) {

@@ -1,9 +1,12 @@
 package io.highwater.broker.observe.http;
 
+import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.limits.memory.MemoryBudget;
 import io.highwater.broker.limits.queue.TurnQueue;
 import io.highwater.broker.security.HttpLogins;
+import io.highwater.broker.security.HttpTickets;
 import io.highwater.broker.security.RefusedClientLog;
+import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.access.Access;
 import io.highwater.controlplane.access.Authorizer;
 import io.highwater.controlplane.access.Caller;
@@ -21,6 +24,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.AuthenticationException;
@@ -50,20 +54,26 @@ public final class HttpRights {
 
     private static final String STEP_MODE = "/api/step";
     static final int UNAUTHORIZED = 401;
-    private static final int FORBIDDEN = 403;
+    static final int FORBIDDEN = 403;
     private static final int UNAVAILABLE = 503;
     private static final Refusal WRONG_PASSWORD = new Refusal(UNAUTHORIZED, "nobody has this name and password");
     private static final Refusal NOT_LOADED =
             new Refusal(UNAVAILABLE, "this node has not loaded its users and ACLs yet");
+    private static final Refusal TICKET_WITHOUT_TLS =
+            new Refusal(FORBIDDEN, "a ticket gives records only over HTTPS or loopback, because others could copy it");
     private static final int PASSWORDS_AT_ONCE = 2;
+
+    /** What the ACLs allow to this user, they allow to everybody. */
+    private static final KafkaPrincipal STRANGER =
+            new KafkaPrincipal(KafkaPrincipal.USER_TYPE, "highwater-http-stranger");
 
     private final Vertx vertx;
     private final HttpLogins logins;
     private final Authorizer authorizer;
     private final BooleanSupplier isLoaded;
     private final long failureDelayMs;
-    private final boolean clientsLogIn;
-    private final boolean isLoginRequired;
+    private final HttpTickets tickets = new HttpTickets(Clock.SYSTEM);
+    private volatile HttpRules rules;
 
     /** Not the workers of Vert.x, which connect to other brokers. */
     private final Executor pluginThreads = PluginThreads.pool("http-rights", PluginThreads.MAX_THREADS);
@@ -74,13 +84,19 @@ public final class HttpRights {
     /** Why a request is refused. */
     record Refusal(int status, String sentence) {}
 
+    /** How a visitor has shown who it is. */
+    private enum Proof {
+        NONE,
+        CERTIFICATE,
+        PASSWORD,
+        TICKET
+    }
+
     /**
      * Starts no thread yet.
      *
      * @param isLoaded whether the node knows its users and ACLs
      * @param failureDelayMs {@code connection.failed.authentication.delay.ms}
-     * @param clientsLogIn whether a listener asks who its clients are. Then nobody reads records without a name
-     * @param isLoginRequired whether a request needs a user with a name. Not a scrape, so that monitoring goes on
      */
     public HttpRights(
             Vertx vertx,
@@ -88,15 +104,35 @@ public final class HttpRights {
             Authorizer authorizer,
             BooleanSupplier isLoaded,
             long failureDelayMs,
-            boolean clientsLogIn,
-            boolean isLoginRequired) {
-        this.isLoginRequired = isLoginRequired;
-        this.clientsLogIn = clientsLogIn;
+            HttpRules rules) {
+        this.rules = rules;
         this.vertx = vertx;
         this.logins = logins;
         this.authorizer = authorizer;
         this.isLoaded = isLoaded;
         this.failureDelayMs = failureDelayMs;
+    }
+
+    /** Follows dynamic settings, which can add a listener. One thread at a time. */
+    public void follow(BrokerConfig changed) {
+        rules = rules.with(changed);
+    }
+
+    /** If not, no request needs a {@link #check}. */
+    public boolean knowsUsers() {
+        return rules.knowsUsers();
+    }
+
+    /**
+     * A ticket for the client of a listener; null if it gets none. May wait for an authorizer.
+     *
+     * @param isAtInterBrokerListener there, brokers may be anonymous. They can read all records anyway
+     */
+    public @Nullable String ticketFor(ClientRequest request, boolean isAtInterBrokerListener) {
+        KafkaPrincipal user = request.caller().principal();
+        boolean isKnown = (request.caller().securityProtocol() != SecurityProtocol.PLAINTEXT && !isAnonymous(user))
+                || (isAtInterBrokerListener && request.mayActAsNode());
+        return knowsUsers() && isKnown ? tickets.issue(user) : null;
     }
 
     /** Completes on the event loop of the request, with null if it may be answered; perhaps never if its client goes. */
@@ -108,20 +144,26 @@ public final class HttpRights {
         SocketAddress client = request.remoteAddress();
         Access needed = neededFor(request);
         Access forNotes = neededForNotes(request);
-        boolean isScrape = request.path().equals(MetricsRoute.PATH);
+        KafkaPrincipal ofTicket = tickets.userOf(authorization);
+        Proof proof = ofTicket != null ? Proof.TICKET : proofOf(authorization, session);
         Callable<@Nullable Refusal> check = () -> {
             Caller caller = new Caller(
-                    logins.principal(session, authorization, from),
+                    ofTicket != null ? ofTicket : logins.principal(session, authorization, from),
                     from,
                     "HTTP",
                     session == null ? SecurityProtocol.PLAINTEXT : SecurityProtocol.SSL);
             account.setMayReadNotes(forNotes == null
-                    || (!mustLogIn(caller, forNotes) && new Question(caller, authorizer).wouldAllow(forNotes)));
-            return mayDo(caller, needed, !isScrape && mustLogIn(caller, needed));
+                    || (!mustLogIn(caller, proof, forNotes) && new Question(caller, authorizer).wouldAllow(forNotes)));
+            return proof == Proof.TICKET
+                            && needed.operation() == AclOperation.READ
+                            && session == null
+                            && !from.isLoopbackAddress()
+                    ? TICKET_WITHOUT_TLS
+                    : mayDo(caller, needed, mustLogIn(caller, proof, needed));
         };
         Refusal ifUnknown = isLoaded.getAsBoolean() ? WRONG_PASSWORD : NOT_LOADED;
         CompletableFuture<@Nullable Refusal> result = new CompletableFuture<>();
-        if (logins.mustCheckPassword(authorization, from)) {
+        if (ofTicket == null && logins.mustCheckPassword(authorization, from)) {
             account.inTurn(passwords, () -> true, turn -> {
                 var unused = result.whenComplete((refusal, failure) -> turn.end());
                 run(check, result);
@@ -139,8 +181,12 @@ public final class HttpRights {
         });
     }
 
-    /** The token says nothing about topics, so it is not enough for these. */
-    static boolean needsRightOnTopic(HttpServerRequest request) {
+    /** The token says nothing about topics, so it is not enough where ACLs decide about these. */
+    boolean needsUserBesideToken(HttpServerRequest request) {
+        return rules.hasAuthorizer() && needsRightOnTopic(request);
+    }
+
+    private static boolean needsRightOnTopic(HttpServerRequest request) {
         return request.path().startsWith(RECORDS) || request.path().startsWith(SETTINGS);
     }
 
@@ -195,19 +241,48 @@ public final class HttpRights {
         return vertx.timer(Math.max(1, failureDelayMs), TimeUnit.MILLISECONDS).map(late -> refusal);
     }
 
-    /** Where clients authenticate, the anonymous user has no right on a topic or group, whatever the ACLs say. */
-    private boolean mustLogIn(Caller caller, Access access) {
-        return (isLoginRequired || (clientsLogIn && access.type() != ResourceType.CLUSTER))
-                && caller.principal().equals(KafkaPrincipal.ANONYMOUS);
+    private static Proof proofOf(@Nullable String authorization, @Nullable SSLSession session) {
+        if (HttpLogins.hasPassword(authorization)) {
+            return Proof.PASSWORD;
+        }
+        try {
+            return session != null && session.getPeerCertificates().length > 0 ? Proof.CERTIFICATE : Proof.NONE;
+        } catch (SSLPeerUnverifiedException none) {
+            return Proof.NONE;
+        }
+    }
+
+    /** A plugin may build a subclass, which is never equal to Kafka's constant. */
+    private static boolean isAnonymous(KafkaPrincipal user) {
+        return user.getName().equals(KafkaPrincipal.ANONYMOUS.getName());
+    }
+
+    /** Where clients authenticate, a stranger has no right on a topic or group, whatever the settings and ACLs say. */
+    private boolean mustLogIn(Caller caller, Proof proof, Access access) {
+        HttpRules now = rules;
+        boolean isOfCluster = access.type() == ResourceType.CLUSTER;
+        if (!now.isLoginRequired() && (isOfCluster || !now.clientsLogIn())) {
+            return false;
+        }
+        boolean isAnonymous = isAnonymous(caller.principal());
+        return switch (proof) {
+            case NONE -> true;
+            case PASSWORD -> isAnonymous;
+            case TICKET -> isAnonymous && !isOfCluster;
+            // If no listener takes the certificate as a login, it counts only for a right that not everybody has.
+            case CERTIFICATE ->
+                isAnonymous
+                        || (!now.takesCertificates()
+                                && new Question(caller.as(STRANGER, null), authorizer).wouldAllow(access));
+        };
     }
 
     private @Nullable Refusal mayDo(Caller caller, Access access, boolean mustLogIn) {
-        boolean isAnonymous = caller.principal().equals(KafkaPrincipal.ANONYMOUS);
         boolean isOfTopic = access.type() == ResourceType.TOPIC;
         if (!mustLogIn && new Question(caller, authorizer).allows(access)) {
             return null;
         }
-        return isAnonymous
+        return mustLogIn || isAnonymous(caller.principal())
                 ? new Refusal(
                         UNAUTHORIZED,
                         "this needs the name and password of a user, or a client certificate, with the right to "
@@ -220,7 +295,7 @@ public final class HttpRights {
     }
 
     /** In the audit log, a request is one that describes the cluster. */
-    private record Question(Caller caller, Authorizer authorizer) implements ClientRequest {
+    record Question(Caller caller, Authorizer authorizer) implements ClientRequest {
         @Override
         public ApiKeys api() {
             return ApiKeys.DESCRIBE_CLUSTER;

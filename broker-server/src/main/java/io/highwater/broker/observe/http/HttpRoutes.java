@@ -11,4 +11,7 @@ public interface HttpRoutes {
 
     /** Sees each request that has its rights before any route does, and may refuse it. Event loops. */
     default void screen(HttpServerRequest request) throws BadRequestException {}
+
+    /** Refuses a request that is meant for another node. Anybody may have sent it. */
+    default void checkAddressee(HttpServerRequest request) throws BadRequestException {}
 }

@@ -19,6 +19,19 @@ final class Router {
         this.routes = parts.stream().flatMap(part -> part.routes().stream()).toList();
     }
 
+    /** Comes before the login, which would fail at the wrong node, and hide that cause. If false, it has answered. */
+    boolean isForThisNode(HttpServerRequest request) {
+        try {
+            for (HttpRoutes part : parts) {
+                part.checkAddressee(request);
+            }
+            return true;
+        } catch (BadRequestException e) {
+            Answers.error(request, e.status(), e.sentence());
+            return false;
+        }
+    }
+
     void route(HttpServerRequest request) {
         try {
             for (HttpRoutes part : parts) {

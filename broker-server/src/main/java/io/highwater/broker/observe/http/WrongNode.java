@@ -2,6 +2,7 @@ package io.highwater.broker.observe.http;
 
 import io.vertx.core.http.HttpServerRequest;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Refuses requests that another broker has meant for a different node. An address may lead to the wrong one: a loopback
@@ -25,9 +26,10 @@ public final class WrongNode implements HttpRoutes {
         return clusterId + "/" + nodeId;
     }
 
-    /** Whether this is the error with which a node of another cluster refuses a request. */
-    public static boolean isOfAnotherCluster(String error, String clusterId) {
-        return error.startsWith(OWN_NAME_FOLLOWS) && !error.startsWith(OWN_NAME_FOLLOWS + clusterId + "/");
+    /** The name of the node that has refused a request with this error; null for another error. */
+    public static @Nullable String nameIn(String error) {
+        int end = error.indexOf(", not ");
+        return error.startsWith(OWN_NAME_FOLLOWS) && end > 0 ? error.substring(OWN_NAME_FOLLOWS.length(), end) : null;
     }
 
     @Override
@@ -36,7 +38,7 @@ public final class WrongNode implements HttpRoutes {
     }
 
     @Override
-    public void screen(HttpServerRequest request) throws BadRequestException {
+    public void checkAddressee(HttpServerRequest request) throws BadRequestException {
         String meant = request.getHeader(HEADER);
         if (meant != null && !meant.equals(own)) {
             throw new BadRequestException(MISDIRECTED, OWN_NAME_FOLLOWS + own + ", not " + meant);

@@ -79,6 +79,9 @@ class ClusterFolderTest {
         assertThat(Files.readString(folder.node(1).resolve("server.properties")))
                 .contains(
                         "\nlisteners=SSL://127.0.0.1:9092,CONTROLLER://127.0.0.1:9093\n",
-                        "\nssl.client.auth=required\n");
+                        "\nssl.client.auth=required\n",
+                        "metrics.token.file=../security/metrics-token\n");
+        assertThat(folder.security().resolve("metrics-token")).isNotEmptyFile();
+        assertThat(folder.security().resolve("prometheus.yml")).content().contains("['127.0.0.1:9094']");
     }
 }

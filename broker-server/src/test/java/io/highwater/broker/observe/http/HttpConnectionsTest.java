@@ -62,7 +62,7 @@ class HttpConnectionsTest {
     void whoDoesNotComeAgainIsClosed() throws Exception {
         Socket socket = connect(start(new Limits(10, NEVER_MS, 50, NEVER_MS, 10)));
 
-        send(socket, "GET /healthz HTTP/1.1\r\nHost: x\r\n\r\n");
+        send(socket, "GET /healthz HTTP/1.1\r\nHost: localhost\r\n\r\n");
 
         BufferedReader reader = reader(socket);
         assertThat(reader.readLine()).isEqualTo("HTTP/1.1 200 OK");

@@ -110,7 +110,9 @@ class HttpEndpointTest {
             for (int i = 0; i < MetricsRoute.PLACES; i++) {
                 slow.add(new Socket(InetAddress.getLoopbackAddress(), port));
                 slow.get(i).setSoTimeout(10_000);
-                slow.get(i).getOutputStream().write("GET /metrics HTTP/1.1\r\nHost: x\r\n\r\n".getBytes(US_ASCII));
+                slow.get(i)
+                        .getOutputStream()
+                        .write("GET /metrics HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(US_ASCII));
                 assertThat(slow.get(i).getInputStream().read()).isEqualTo('H');
             }
 
@@ -128,7 +130,7 @@ class HttpEndpointTest {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             socket.setSoTimeout(10_000);
             socket.getOutputStream()
-                    .write("GET /api/live?partitions=%%% HTTP/1.1\r\nHost: x\r\n\r\n".getBytes(US_ASCII));
+                    .write("GET /api/live?partitions=%%% HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(US_ASCII));
 
             String status = new BufferedReader(new InputStreamReader(socket.getInputStream(), US_ASCII)).readLine();
 

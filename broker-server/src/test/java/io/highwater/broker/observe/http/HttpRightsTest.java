@@ -49,6 +49,8 @@ import javax.net.ssl.TrustManager;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.AuthorizerNotReadyException;
 import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.common.security.authenticator.CredentialCache;
 import org.apache.kafka.common.security.plain.internals.PlainServerCallbackHandler;
 import org.apache.kafka.common.security.scram.ScramCredential;
@@ -64,6 +66,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** HTTP of a node with an authorizer: alice may describe the cluster, carol may also alter it, bob may do nothing. */
 class HttpRightsTest {
+    private static final HttpRules WITH_ACLS = new HttpRules(true, true, false, true);
+
     private static TestCertificates certificates;
     private static TestCertificate broker;
     private static TestCertificate alice;
@@ -103,6 +107,11 @@ class HttpRightsTest {
         prepared.clear();
         logins.use(config.listeners().stream()
                 .collect(Collectors.toMap(each -> each, each -> config, (one, other) -> one, LinkedHashMap::new)));
+        base = open(WITH_ACLS);
+    }
+
+    private String open(HttpRules rules) {
+        BrokerConfig config = config(broker);
         HttpSecurity security =
                 new HttpSecurity(null, null, null, null, Set.of(), () -> ListenerStores.read(config, "INSIDE"), null);
         int port = new HttpEndpoint(
@@ -110,7 +119,7 @@ class HttpRightsTest {
                         new Metrics(1, TestMetrics.USUAL),
                         () -> null,
                         security,
-                        new HttpRights(vertx, logins, new ByName(), () -> isLoaded, 1, true, false),
+                        new HttpRights(vertx, logins, new ByName(), () -> isLoaded, 1, rules),
                         List.of(() -> List.of(Route.get("/broken", HttpRightsTest::failOnPurpose))),
                         MemoryBudget.ofProcess())
                 .start(vertx.getOrCreateContext(), "127.0.0.1", 0)
@@ -118,7 +127,7 @@ class HttpRightsTest {
                 .toCompletableFuture()
                 .orTimeout(10, TimeUnit.SECONDS)
                 .join();
-        base = "https://127.0.0.1:" + port;
+        return "https://127.0.0.1:" + port;
     }
 
     @AfterEach
@@ -186,6 +195,28 @@ class HttpRightsTest {
     }
 
     @Test
+    void aCertificateThatNoListenerTakesCountsForARightOfItsOwn() throws Exception {
+        base = open(new HttpRules(true, true, true, false));
+
+        assertThat(status(alice, "", "/metrics", "GET")).isEqualTo(200);
+        assertThat(status(broker, "", "/metrics", "GET")).isEqualTo(403);
+    }
+
+    @Test
+    void anAnonymousClientGetsATicketOnlyWhereBrokersAreAnonymous() {
+        InetAddress here = InetAddress.getLoopbackAddress();
+        for (boolean isInterBroker : List.of(false, true)) {
+            for (Authorizer acls : List.of(Authorizer.ALLOWS_EVERYTHING, new ByName())) {
+                HttpRights rights = new HttpRights(vertx, logins, acls, () -> true, 1, WITH_ACLS);
+                Caller caller = new Caller(KafkaPrincipal.ANONYMOUS, here, "INSIDE", SecurityProtocol.SSL);
+
+                assertThat(rights.ticketFor(new HttpRights.Question(caller, acls), isInterBroker) != null)
+                        .isEqualTo(isInterBroker && !(acls instanceof ByName));
+            }
+        }
+    }
+
+    @Test
     void aMechanismIsPreparedOnceAndOnlyForPasswords() {
         assertThat(prepared).containsExactly("SCRAM-SHA-256");
     }
@@ -216,7 +247,7 @@ class HttpRightsTest {
             node.start(
                     () -> List.of(Route.get("/", request -> HttpEndpoint.answerReadiness(request, null))),
                     new HttpRights(
-                            node.vertx, logins, new ByName(), () -> arrived.incrementAndGet() > 0, 1, true, false));
+                            node.vertx, logins, new ByName(), () -> arrived.incrementAndGet() > 0, 1, WITH_ACLS));
             List<Socket> fleet = new ArrayList<>();
             for (int i = 0; i < 100; i++) {
                 String login = "Authorization: " + basic(SlowPasswords.USER + ":" + i) + "\r\nHost:";

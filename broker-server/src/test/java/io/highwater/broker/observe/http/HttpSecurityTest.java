@@ -64,16 +64,62 @@ class HttpSecurityTest {
 
     /** A page can have its own name point here, and the browser then lets it read the answers. */
     @Test
-    void aForeignNameGetsNothingButMetricsAndHealth() throws Exception {
+    void aForeignNameGetsNothingOnLoopback() throws Exception {
         int open = start(HttpSecurity.NONE);
         int withToken = start(new HttpSecurity("secret", null, null, null, Set.of()));
 
         assertThat(statusFor(open, "/", "evil.example")).contains(" 403 ");
         assertThat(statusFor(open, "/api/groups", "evil.example")).contains(" 403 ");
         assertThat(statusFor(open, "/api/groups", "localhost")).contains(" 404 "); // past the guard
-        assertThat(statusFor(open, "/metrics", "broker1")).contains(" 200 ");
-        assertThat(statusFor(open, "/readyz", "broker1")).contains(" 200 ");
+        assertThat(statusFor(open, "/metrics", "broker1")).contains(" 403 ");
+        assertThat(statusFor(open, "/readyz", "broker1")).contains(" 403 ");
         assertThat(statusFor(withToken, "/api/groups", "broker1")).contains(" 401 ");
+    }
+
+    @Test
+    void scrapesAndProbesFromOtherMachinesMayUseAnyName() throws Exception {
+        int port = endpoint(HttpSecurity.NONE)
+                .start(vertx.getOrCreateContext(), "0.0.0.0", 0)
+                .await();
+
+        assertThat(statusFor(port, "/metrics", "broker1")).contains(" 200 ");
+        assertThat(statusFor(port, "/readyz", "broker1")).contains(" 200 ");
+        assertThat(statusFor(port, "/api/groups", "broker1")).contains(" 403 ");
+    }
+
+    @Test
+    void aTokenForScrapesFollowsItsFileAndGivesNothingElse(@TempDir Path directory) throws Exception {
+        Path file = Files.writeString(directory.resolve("token"), "first\n");
+        MetricsToken token = new MetricsToken(file);
+        HttpEndpoint endpoint = endpoint(new HttpSecurity("secret", null, null, null, Set.of()));
+        endpoint.admitScrapesWith(token);
+        String base = "http://127.0.0.1:"
+                + endpoint.start(vertx.getOrCreateContext(), "127.0.0.1", 0).await();
+        HttpClient client = HttpClient.newHttpClient();
+        assertThat(get(client, base + "/metrics", "Bearer first").statusCode()).isEqualTo(200);
+        assertThat(get(client, base + "/api/groups", "Bearer first").statusCode())
+                .isEqualTo(401);
+
+        Files.writeString(file, "second");
+        token.renew();
+        Files.writeString(file, "\n");
+        assertThatThrownBy(token::renew).hasMessageContaining("must have one token");
+        Files.delete(file);
+        assertThatThrownBy(token::renew).hasMessageContaining("is not a file");
+
+        assertThat(get(client, base + "/metrics", "Bearer first").statusCode()).isEqualTo(401);
+        assertThat(get(client, base + "/metrics", "Bearer second").statusCode()).isEqualTo(200);
+    }
+
+    private HttpEndpoint endpoint(HttpSecurity security) {
+        return new HttpEndpoint(
+                vertx,
+                new Metrics(1, TestMetrics.USUAL),
+                () -> null,
+                security,
+                null,
+                List.of(),
+                MemoryBudget.ofProcess());
     }
 
     private static String statusFor(int port, String path, String host) throws IOException {

@@ -1,0 +1,35 @@
+package io.highwater.broker.peer;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import org.apache.kafka.common.message.DescribeClusterRequestData;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.types.RawTaggedField;
+import org.jspecify.annotations.Nullable;
+
+/** Asks a broker for a ticket to its HTTP port, as a tagged field of DescribeCluster, which Kafka ignores. */
+public final class HttpTicketField {
+    private static final int TAG = 10_020;
+
+    private HttpTicketField() {}
+
+    public static DescribeClusterRequestData request() {
+        DescribeClusterRequestData request = new DescribeClusterRequestData();
+        addTo(request, "");
+        return request;
+    }
+
+    public static void addTo(ApiMessage message, String ticket) {
+        message.unknownTaggedFields().add(new RawTaggedField(TAG, ticket.getBytes(US_ASCII)));
+    }
+
+    /** The ticket of a response, or the empty text of a request; null if the message has no such field. */
+    public static @Nullable String read(ApiMessage message) {
+        for (RawTaggedField field : message.unknownTaggedFields()) {
+            if (field.tag() == TAG) {
+                return new String(field.data(), US_ASCII);
+            }
+        }
+        return null;
+    }
+}
