@@ -63,7 +63,7 @@ class PausedLeaderIT {
                 writeWithAcksOne(socket);
                 leader.resume();
 
-                assertThat(response(socket).errorCounts()).containsOnlyKeys(Errors.NOT_LEADER_OR_FOLLOWER);
+                assertThat(socket.getInputStream().read()).as("the end of the connection").isEqualTo(-1);
             }
         }
     }
