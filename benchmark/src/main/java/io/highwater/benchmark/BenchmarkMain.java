@@ -4,6 +4,7 @@ import io.highwater.benchmark.load.LibrdkafkaClient;
 import io.highwater.benchmark.load.ScrubLoad;
 import io.highwater.benchmark.measure.ProcFiles;
 import io.highwater.benchmark.network.IsolatedRun;
+import io.highwater.benchmark.network.OutageResults;
 import io.highwater.benchmark.network.Results;
 import io.highwater.benchmark.nodes.ClusterPlan;
 import io.highwater.benchmark.nodes.Product;
@@ -54,6 +55,7 @@ public final class BenchmarkMain {
                                 .forEach(scenario -> System.out.println(section.name() + "/" + scenario.name())));
                 options.wholeSections().forEach(System.out::println);
                 options.network().faults().forEach(fault -> System.out.println(NetworkOptions.scenario(fault)));
+                options.outages().rows().forEach(row -> System.out.println(OutagesSection.scenario(row)));
                 return;
             }
             System.exit(new BenchmarkMain(Path.of(System.getProperty("benchmark.home", ".")), options).run() ? 0 : 1);
@@ -88,6 +90,11 @@ public final class BenchmarkMain {
         if (areZonesChosen) {
             require(ZonesSection.NAME, obstacle);
             require(ZonesSection.NAME, LibrdkafkaClient.obstacle());
+        }
+        boolean areOutagesChosen = !options.outages().rows().isEmpty();
+        if (areOutagesChosen) {
+            require(OutagesSection.NAME, obstacle);
+            require(OutagesSection.NAME, LibrdkafkaClient.obstacle());
         }
         if (options.whyPrintOnly() != null) {
             progress.print("no document is changed, because " + options.whyPrintOnly());
@@ -165,12 +172,15 @@ public final class BenchmarkMain {
         if (network.isChosen()) {
             failed.addAll(measureAndReportNetwork(baseline, highwater, logs.toAbsolutePath()));
         }
+        if (areOutagesChosen) {
+            failed.addAll(measureAndReportOutages(baseline, highwater, logs.toAbsolutePath()));
+        }
         if (!failed.isEmpty()) {
             progress.print("FAILED: " + String.join(" ", failed) + "; the logs are in " + logs);
             return false;
         }
-        if (network.isChosen() && !network.isWhole()) {
-            progress.print("done; the logs of single faults stay in " + logs);
+        if (areOutagesChosen || (network.isChosen() && !network.isWhole())) {
+            progress.print("done; the logs of the faults stay in " + logs);
             return true;
         }
         Utils.delete(logs.toFile());
@@ -257,6 +267,23 @@ public final class BenchmarkMain {
             progress.print(results.missing(products) + " results are missing");
         }
         return failedFaults;
+    }
+
+    /** Returns the names of the rows of which a run failed. */
+    private List<String> measureAndReportOutages(Product baseline, Product highwater, Path logs) throws Exception {
+        NetworkOptions network = options.network();
+        var results = new OutageResults(Objects.requireNonNullElse(network.results(), logs.resolve("outages.tsv")));
+        var section = new OutagesSection(options.outages(), results, options.port(), logs, progress);
+        List<String> failedRows = new ArrayList<>();
+        if (network.withBaseline()) {
+            failedRows.addAll(section.run(baseline));
+        }
+        if (network.withHighwater()) {
+            failedRows.addAll(section.run(highwater));
+        }
+        System.out.println("\n" + results.markdown(List.of(baseline.name(), highwater.name())) + "\n`"
+                + options.command(OutagesSection.NAME) + "`: " + machine(ISOLATED_FILE_SYSTEM) + ".");
+        return failedRows;
     }
 
     private String machine(String fileSystem) throws IOException {

@@ -28,6 +28,7 @@ record BenchmarkOptions(
         List<Section> sections,
         List<String> wholeSections,
         NetworkOptions network,
+        OutagesSection.Choice outages,
         @Nullable Path against,
         @Nullable Path data,
         List<String> settings,
@@ -93,6 +94,7 @@ record BenchmarkOptions(
                     sections,
                     WHOLE_SECTIONS.stream().filter(names::contains).toList(),
                     NetworkOptions.parse(given, names),
+                    OutagesSection.Choice.of(names, factors.length()),
                     against,
                     path(given, "data"),
                     settings(given),
@@ -130,6 +132,7 @@ record BenchmarkOptions(
 
     private static List<Section> choose(List<Section> all, List<String> names) {
         List<String> known = new ArrayList<>(NetworkOptions.names());
+        known.addAll(OutagesSection.names());
         known.addAll(WHOLE_SECTIONS);
         List<Section> chosen = new ArrayList<>();
         for (Section section : all) {
@@ -185,7 +188,8 @@ record BenchmarkOptions(
     private static void checkOneProduct(OptionSet given, List<String> names, List<Section> sections) {
         for (String option : List.of("product", "set", "profile")) {
             for (String name : names) {
-                boolean isNetwork = NetworkOptions.names().contains(name);
+                boolean isNetwork = NetworkOptions.names().contains(name)
+                        || OutagesSection.names().contains(name);
                 if (given.has(option) && (WHOLE_SECTIONS.contains(name) || (isNetwork && !option.equals("product")))) {
                     throw new IllegalArgumentException(name + " does not take --" + option);
                 }

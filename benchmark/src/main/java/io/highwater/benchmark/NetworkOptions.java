@@ -31,10 +31,13 @@ record NetworkOptions(
         List<NetworkFault> faults = NetworkFault.ALL.stream()
                 .filter(fault -> isWhole || names.contains(scenario(fault)))
                 .toList();
-        for (String option : OPTIONS) {
-            if (faults.isEmpty() && given.has(option) && !option.equals("product")) {
-                throw new IllegalArgumentException("--" + option + " is only for the section " + NetworkSection.NAME);
-            }
+        if (faults.isEmpty() && given.has("layout")) {
+            throw new IllegalArgumentException("--layout is only for the section " + NetworkSection.NAME);
+        }
+        boolean hasOutages = OutagesSection.names().stream().anyMatch(names::contains);
+        if (given.has("results") && faults.isEmpty() != hasOutages) {
+            throw new IllegalArgumentException("--results is only for the section " + NetworkSection.NAME + " or "
+                    + OutagesSection.NAME + ", one at a time");
         }
         List<String> layouts = oneOrAll(given, "layout", Layout.COMBINED.word(), Layout.SEPARATE.word());
         List<String> products = oneOrAll(given, "product", "kafka", "highwater", "mixed");

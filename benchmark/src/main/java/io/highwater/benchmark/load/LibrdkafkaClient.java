@@ -8,6 +8,8 @@ import io.highwater.benchmark.nodes.MeasuredTopic;
 import io.highwater.benchmark.nodes.OpenClients;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -43,18 +45,23 @@ public final class LibrdkafkaClient {
     /** Returns when each partition has a record. The process ends with the other clients. */
     public LibrdkafkaClient(OpenClients clients, MeasuredTopic topic, Until until) throws IOException {
         this.topic = topic;
-        process = new ProcessBuilder(
-                        PYTHON,
-                        "-c",
-                        script(),
-                        clients.servers(),
-                        topic.name(),
-                        Integer.toString(topic.partitionCount()),
-                        until == Until.ACKNOWLEDGED ? "acked" : "read")
+        String partitions = Integer.toString(topic.partitionCount());
+        process = start(
+                "keyed_client.py",
+                clients,
+                List.of(topic.name(), partitions, until == Until.ACKNOWLEDGED ? "acked" : "read"));
+        result();
+    }
+
+    /** Runs a script of this package with the servers and these words. The process ends with the other clients. */
+    public static Process start(String script, OpenClients clients, List<String> words) throws IOException {
+        List<String> command = new ArrayList<>(List.of(PYTHON, "-c", source(script), clients.servers()));
+        command.addAll(words);
+        Process process = new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         clients.alsoClose(() -> process.destroyForcibly().onExit().join());
-        result();
+        return process;
     }
 
     /** Says how to get the client, if this machine lacks it. */
@@ -136,8 +143,8 @@ public final class LibrdkafkaClient {
         return new Writes(numbers[0], numbers[1] / 1e6, latencies);
     }
 
-    private static String script() throws IOException {
-        try (InputStream in = LibrdkafkaClient.class.getResourceAsStream("keyed_client.py")) {
+    private static String source(String script) throws IOException {
+        try (InputStream in = LibrdkafkaClient.class.getResourceAsStream(script)) {
             return new String(Objects.requireNonNull(in).readAllBytes(), UTF_8);
         }
     }

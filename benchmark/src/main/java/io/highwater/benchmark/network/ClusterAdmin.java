@@ -52,15 +52,30 @@ final class ClusterAdmin {
                 .admin();
     }
 
-    void createTopics() throws Exception {
+    Admin admin() {
+        return admin;
+    }
+
+    void awaitBrokers() throws Exception {
         Poll.until(
                 "all brokers to be unfenced",
                 () -> admin.describeCluster().nodes().get().size() == BROKERS.size());
+    }
+
+    void createTopics() throws Exception {
+        awaitBrokers();
         Map<Integer, List<Integer>> replicas = new HashMap<>();
         PARTITIONS.forEach(each -> replicas.put(each.partition(), REPLICAS.get(each.partition())));
+        create(new NewTopic(TOPIC, replicas));
+        ask(
+                "the topic of the groups",
+                () -> admin.listConsumerGroupOffsets("none").all().get());
+    }
+
+    void create(NewTopic topic) throws Exception {
         ask("the topic", () -> {
             try {
-                admin.createTopics(List.of(new NewTopic(TOPIC, replicas))).all().get();
+                admin.createTopics(List.of(topic)).all().get();
             } catch (ExecutionException e) {
                 if (!(e.getCause() instanceof TopicExistsException)) { // from an attempt that timed out
                     throw e;
@@ -68,9 +83,6 @@ final class ClusterAdmin {
             }
             return true;
         });
-        ask(
-                "the topic of the groups",
-                () -> admin.listConsumerGroupOffsets("none").all().get());
     }
 
     int activeController() throws Exception {
@@ -141,7 +153,7 @@ final class ClusterAdmin {
         return all;
     }
 
-    private List<TopicPartitionInfo> describe(String topic) throws Exception {
+    List<TopicPartitionInfo> describe(String topic) throws Exception {
         return admin.describeTopics(List.of(topic))
                 .allTopicNames()
                 .get()
@@ -151,7 +163,7 @@ final class ClusterAdmin {
                 .partitions();
     }
 
-    private static <T> T ask(String what, Callable<T> question) throws Exception {
+    static <T> T ask(String what, Callable<T> question) throws Exception {
         List<T> answers = new ArrayList<>();
         Poll.until(what, () -> answers.add(question.call()));
         return answers.get(0);

@@ -41,6 +41,10 @@ public record IsolatedRun(Product product, Product other, Layout layout, int fir
         void onFailed(NetworkFault fault, String reason);
     }
 
+    public interface OnTrial<T> {
+        void accept(int index, T outcome) throws IOException;
+    }
+
     /** Says what this machine lacks, if anything. */
     public static Optional<String> obstacle(String user, String path) {
         if (!user.equals("root")) {
@@ -58,16 +62,34 @@ public record IsolatedRun(Product product, Product other, Layout layout, int fir
 
     /** Measures the faults in turn on one cluster, up to the first that fails. Returns those that it has not tried. */
     public List<NetworkFault> run(List<NetworkFault> faults, Listener listener) throws Exception {
-        Process process =
-                start(TrialsMain.class, faults.stream().map(NetworkFault::name).toList());
+        int tried = trials(
+                TrialsMain.class,
+                faults.stream().map(NetworkFault::name).toList(),
+                (index, text) -> listener.onMeasured(faults.get(index), Figures.parse(text)),
+                (index, reason) -> listener.onFailed(faults.get(index), reason));
+        return faults.subList(tried, faults.size());
+    }
+
+    /** The same for outages. Returns how many it has tried. */
+    public int outages(List<Outage> outages, OnTrial<OutageFigures> onMeasured, OnTrial<String> onFailed)
+            throws Exception {
+        return trials(
+                OutagesMain.class,
+                outages.stream().map(Outage::name).toList(),
+                (index, text) -> onMeasured.accept(index, OutageFigures.parse(text)),
+                onFailed);
+    }
+
+    private int trials(Class<?> main, List<String> names, OnTrial<String> onMeasured, OnTrial<String> onFailed)
+            throws Exception {
+        Process process = start(main, names);
         int tried = 0;
         try (BufferedReader lines = process.inputReader(StandardCharsets.UTF_8)) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 if (line.startsWith(TrialsMain.MEASURED)) {
-                    Figures figures = Figures.parse(line.substring(TrialsMain.MEASURED.length()));
-                    listener.onMeasured(faults.get(tried++), figures);
+                    onMeasured.accept(tried++, line.substring(TrialsMain.MEASURED.length()));
                 } else if (line.startsWith(TrialsMain.FAILED)) {
-                    listener.onFailed(faults.get(tried++), line.substring(TrialsMain.FAILED.length()));
+                    onFailed.accept(tried++, line.substring(TrialsMain.FAILED.length()));
                 }
             }
         } finally {
@@ -77,7 +99,7 @@ public record IsolatedRun(Product product, Product other, Layout layout, int fir
         if (tried == 0) {
             throw failure("start");
         }
-        return faults.subList(tried, faults.size());
+        return tried;
     }
 
     /** The MB/s of {@link DistanceMain}. Each setting is {@code name=value}. */

@@ -2,9 +2,7 @@ package io.highwater.benchmark.network;
 
 import io.highwater.benchmark.nodes.Layout;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -19,33 +17,16 @@ import java.util.Optional;
 public final class Results {
     private record Key(String product, String layout, String fault) {}
 
-    private final Path file;
+    private final ResultsFile file;
     private final Map<Key, Figures> figures = new HashMap<>();
 
-    /** Creates the file if it is missing, so that a bad place shows before anything is measured. */
-    public Results(Path file) throws IOException {
-        this.file = file;
-        append("");
-        List<String> lines = Files.readAllLines(file);
-        for (int i = 0; i < lines.size(); i++) {
-            String[] fields = lines.get(i).split("\t", -1);
-            try {
-                if (fields.length != 4) {
-                    throw new IllegalArgumentException("it has " + fields.length + " fields instead of 4");
-                }
-                figures.put(new Key(fields[0], fields[1], fields[2]), Figures.parse(fields[3]));
-            } catch (IllegalArgumentException e) {
-                throw new IOException("line " + (i + 1) + " of " + file + " is no result: " + e.getMessage());
-            }
-        }
-        if (!lines.isEmpty() && !Files.readString(file).endsWith("\n")) {
-            append("\n");
-        }
+    public Results(Path path) throws IOException {
+        file = new ResultsFile(
+                path, fields -> figures.put(new Key(fields[0], fields[1], fields[2]), Figures.parse(fields[3])));
     }
 
     public void add(String product, Layout layout, NetworkFault fault, Figures measured) throws IOException {
-        append(String.join("\t", product, layout.word(), fault.name(), measured.text()) + "\n");
-        figures.put(new Key(product, layout.word(), fault.name()), measured);
+        file.add(product, layout.word(), fault.name(), measured.text());
     }
 
     public Optional<Figures> find(String product, Layout layout, NetworkFault fault) {
@@ -109,15 +90,7 @@ public final class Results {
         return all;
     }
 
-    private static String line(String first, List<String> cells) {
+    static String line(String first, List<String> cells) {
         return "| " + first + " | " + String.join(" | ", cells) + " |\n";
-    }
-
-    private void append(String text) throws IOException {
-        try {
-            Files.writeString(file, text, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
-        } catch (IOException e) {
-            throw new IOException("cannot write results to " + file, e);
-        }
     }
 }

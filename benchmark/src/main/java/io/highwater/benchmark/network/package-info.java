@@ -1,8 +1,7 @@
 /**
- * The sections on distance and on faults of the network. {@link io.highwater.benchmark.network.NetworkFault} lists those. Each cluster is
- * measured by a process of its own, {@link io.highwater.benchmark.network.TrialsMain} or {@link
- * io.highwater.benchmark.network.DistanceMain}, which {@link
- * io.highwater.benchmark.network.IsolatedRun} starts in new namespaces.
+ * The sections on distance, on faults of the network and on outages. Each cluster is measured by a process of its own,
+ * such as {@link io.highwater.benchmark.network.TrialsMain}, which {@link io.highwater.benchmark.network.IsolatedRun}
+ * starts in new namespaces.
  */
 @NullMarked
 package io.highwater.benchmark.network;

@@ -27,7 +27,7 @@ public record Product(String name, List<String> format, List<String> start) {
         return new Product(name, List.of(launcher, "format", "-t", CLUSTER_ID, "-c"), List.of(launcher, "start", "-c"));
     }
 
-    boolean isKafka() {
+    public boolean isKafka() {
         return start.contains("kafka.Kafka");
     }
 
