@@ -123,7 +123,7 @@ final class BrokerHttp {
             if (WrongNode.name(cluster.id(), broker.id()).equals(name)) {
                 try (BrokerConnections listeners = client.brokers("highwater-why")) {
                     return HttpTicketField.read(
-                            listeners.send(broker, new DescribeClusterRequest.Builder(HttpTicketField.request())));
+                            listeners.send(broker, new DescribeClusterRequest.Builder(isEncrypted() ? HttpTicketField.request() : HttpTicketField.requestForPlainHttp())));
                 }
             }
         }

@@ -1,5 +1,8 @@
 package io.highwater.broker.config;
 
+import java.util.Set;
+import java.util.HashSet;
+import java.util.ArrayList;
 import io.highwater.controlplane.Hosts;
 import io.highwater.controlplane.access.PublicPassword;
 import java.io.IOException;
@@ -27,7 +30,9 @@ final class BitnamiConventions {
     private final DraftSettings settings;
     private @Nullable String loginFile;
     private List<FirstUser> firstUsers = List.of();
-    private boolean hasOwnPublicPassword;
+
+    /** The users to whom the user's own JAAS entries give the public password. */
+    private final Set<String> withOwnPublicPassword = new HashSet<>();
 
     /**
      * Completes the settings.
@@ -165,20 +170,27 @@ final class BitnamiConventions {
     }
 
     private void warnOfPublicPassword(String place, String entries) {
-        if (Pattern.compile("(password|user_[^\\s=]+)\\s*=\\s*[\"']?" + PublicPassword.TEXT + "[\"'\\s;]")
-                .matcher(entries)
-                .find()) {
-            hasOwnPublicPassword = true;
+        String isPublic = "\\s*=\\s*[\"']?" + PublicPassword.TEXT + "[\"'\\s;]";
+        if (Pattern.compile("(password|user_[^\\s=]+)" + isPublic).matcher(entries).find()) {
+            String name = "([^\\s=\"';]+)";
+            String username = "username\\s*=\\s*[\"']?" + name;
+            for (String form : List.of(
+                    "user_" + name + isPublic,
+                    username + "[^;]*password" + isPublic,
+                    "password" + isPublic + "[^;]*" + username)) {
+                Pattern.compile(form).matcher(entries).results().forEach(each -> withOwnPublicPassword.add(each.group(1)));
+            }
             variables.note("warning: a user in " + place + " has the default password, which is public");
         }
     }
 
-    /** Earlier releases have stored it for SCRAM users without a password. It counts only if the user has set it. */
+    /** Earlier releases have stored it for SCRAM users without a password. It counts only for a name that has it in the settings. */
     private void refuseStoredPublicPassword() {
-        if (!hasOwnPublicPassword
-                && !BitnamiUsers.namesPublicPassword(variables)
-                && settings.protocols().values().stream().anyMatch(DraftSettings::isSasl)) {
-            settings.setDefault(PublicPassword.REFUSED_FOR, String.join(",", BitnamiUsers.possibleNames(variables)));
+        if (settings.protocols().values().stream().anyMatch(DraftSettings::isSasl)) {
+            List<String> refused = new ArrayList<>(BitnamiUsers.possibleNames(variables));
+            refused.removeAll(withOwnPublicPassword);
+            refused.removeAll(BitnamiUsers.withPublicPassword(variables, settings));
+            settings.setDefault(PublicPassword.REFUSED_FOR, String.join(",", refused));
         }
     }
 

@@ -113,10 +113,18 @@ final class BitnamiUsers {
                 .toList();
     }
 
-    /** Whether a variable has the public password. */
-    static boolean namesPublicPassword(ImageVariables variables) {
-        return words(variables, variables.named("KAFKA_(CLIENT|BROKER|INTER_BROKER|CONTROLLER)_PASSWORDS?"))
-                .contains(PublicPassword.TEXT);
+    /** The users to whom a variable gives the public password. */
+    static List<String> withPublicPassword(ImageVariables variables, DraftSettings settings) {
+        if (!words(variables, variables.named("KAFKA_(CLIENT|BROKER|INTER_BROKER|CONTROLLER)_PASSWORDS?"))
+                .contains(PublicPassword.TEXT)) {
+            return List.of();
+        }
+        return new BitnamiUsers(variables, settings)
+                .named.values().stream()
+                        .flatMap(List::stream)
+                        .filter(user -> user.password().equals(PublicPassword.TEXT))
+                        .map(User::name)
+                        .toList();
     }
 
     /** Older images have one user in KAFKA_BROKER_USER or KAFKA_CLIENT_USER. */

@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 public final class HttpTicketField {
     private static final int TAG = 10_020;
 
+    private static final String WITHOUT_TLS = "http";
+
     private HttpTicketField() {}
 
     public static DescribeClusterRequestData request() {
@@ -19,11 +21,24 @@ public final class HttpTicketField {
         return request;
     }
 
+    /** For a client that will send the ticket without TLS. */
+    public static DescribeClusterRequestData requestForPlainHttp() {
+        DescribeClusterRequestData request = new DescribeClusterRequestData();
+        addTo(request, WITHOUT_TLS);
+        return request;
+    }
+
+    /** A ticket that has crossed the network in clear text must not open a port with TLS, where it reads records. */
+    public static boolean asksForTicket(ApiMessage request, boolean isPortEncrypted) {
+        String asked = read(request);
+        return asked != null && !(isPortEncrypted && asked.equals(WITHOUT_TLS));
+    }
+
     public static void addTo(ApiMessage message, String ticket) {
         message.unknownTaggedFields().add(new RawTaggedField(TAG, ticket.getBytes(US_ASCII)));
     }
 
-    /** The ticket of a response, or the empty text of a request; null if the message has no such field. */
+    /** The ticket of a response, or the text of a request; null if the message has no such field. */
     public static @Nullable String read(ApiMessage message) {
         for (RawTaggedField field : message.unknownTaggedFields()) {
             if (field.tag() == TAG) {

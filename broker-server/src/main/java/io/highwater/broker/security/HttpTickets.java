@@ -49,7 +49,10 @@ public final class HttpTickets {
 
     /** A ticket for a user who has logged in at a listener. */
     public String issue(KafkaPrincipal user) {
-        String ticket = newest.get(user, unused -> UUID.randomUUID().toString());
+        // A plugin's subclass may carry rights, such as groups, that equals does not compare.
+        String ticket = user.getClass() == KafkaPrincipal.class
+                ? newest.get(user, unused -> UUID.randomUUID().toString())
+                : UUID.randomUUID().toString();
         byHeader.asMap().putIfAbsent(header(ticket), user);
         return ticket;
     }

@@ -185,7 +185,7 @@ class ImageSettingsTest {
         container.write("data/meta.properties", "cluster.id=own\n");
 
         assertThat(run(SASL, "KAFKA_LOG_DIRS=" + root + "/data", "KAFKA_CLIENT_PASSWORDS=bitnami"))
-                .noneMatch(line -> line.startsWith(PublicPassword.REFUSED_FOR))
+                .contains(PublicPassword.REFUSED_FOR + "=controller_user")
                 .filteredOn(line -> line.startsWith("warning: the user 'user' has the default password"))
                 .hasSize(2);
     }

@@ -43,6 +43,22 @@ class TicketsTest {
     }
 
     @Test
+    void twoLoginsOfOneNameKeepTheirOwnRights() {
+        class WithGroups extends KafkaPrincipal {
+            WithGroups() {
+                super(USER_TYPE, "alice");
+            }
+        }
+        KafkaPrincipal narrow = new WithGroups();
+        String ofWide = tickets.issue(new WithGroups());
+
+        String ofNarrow = tickets.issue(narrow);
+
+        assertThat(ofNarrow).isNotEqualTo(ofWide);
+        assertThat(tickets.userOf(HttpTickets.header(ofNarrow))).isSameAs(narrow);
+    }
+
+    @Test
     void aBrokerNeverShowsATicketThatHasEnded() {
         for (; nowMs < 300 * MINUTE_MS; nowMs += MINUTE_MS) {
             String header = held.current();
