@@ -1,5 +1,6 @@
 package io.highwater.broker.replicas.fetcher;
 
+import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.broker.disk.HeldSyncs;
@@ -25,6 +26,8 @@ class TransactionFetchTest extends FetchersFixture {
 
     @Test
     void theOtherPartitionIsFetchedMeanwhileAndTheEndOfTheSyncEndsThatFetch() throws IOException {
+        node.config.applyDynamic(Map.of("highwater.transaction.flush.enable", "true"), Map.of());
+        node.partitions.applied().await();
         follow(LEADER, EPOCH);
         leader.nextFetch();
         leader.answer(answer(records(0, "plain"), 0));
