@@ -99,7 +99,7 @@ public final class RequestRouter {
 
     /**
      * Whether this response to a write without idempotence ends its connection. Many requests have piled up at a leader
-     * that was replaced unawares. If it refused them one by one, the producer would send newer records to the successor
+     * that stops, or was replaced unawares. If it refused them one by one, the producer would send newer records to the successor
      * in between. Hot.
      */
     public boolean endsConnection(@Nullable ApiMessage response) {

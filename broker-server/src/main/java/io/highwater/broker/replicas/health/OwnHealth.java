@@ -141,10 +141,10 @@ public final class OwnHealth implements Membership {
         return history.setbacks(brokerId, nowMs) >= FLAPS_FROM && !history.isSteady(brokerId, nowMs);
     }
 
-    /** Whether it {@link #mayBeReplaced}, or that was so a moment ago. Hot. */
+    /** Whether it stops or {@link #mayBeReplaced}, or that was so a moment ago. Hot. */
     public boolean wasInDoubt() {
         long nowMs = Clock.SYSTEM.monotonicMs();
-        return nowMs < recentDoubtUntilMs || mayBeReplaced(nowMs);
+        return isStopping || nowMs < recentDoubtUntilMs || mayBeReplaced(nowMs);
     }
 
     /** Why a client's request is to close its connection; null if it is served. Hot. */
