@@ -2,7 +2,6 @@ package io.highwater.broker.boot;
 
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.security.Certificates;
-import io.highwater.broker.security.TlsEngines;
 import io.highwater.controlplane.ControlPlane;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 
@@ -18,7 +17,7 @@ final class ControllerCertificates {
         }
         if (!config.isController()) {
             // No listener of this node has these certificates, so nobody else looks for new ones.
-            certificates.add(listener, TlsEngines.client(config, listener));
+            var unused = certificates.forCalls(listener);
         }
         certificates.onChange(listener, () -> controlPlane.renewCertificates(certificates.settings(listener)));
     }

@@ -16,7 +16,7 @@ import io.highwater.broker.security.TlsLimits;
 import io.highwater.controlplane.ControlPlane;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.jspecify.annotations.Nullable;
@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 final class HttpAssembly {
     private HttpAssembly() {}
 
-    /** @param current the settings as they are now, because certificates may move */
-    static HttpSecurity security(BrokerConfig config, Supplier<BrokerConfig> current) {
+    /** @param stores those that a listener has now, by its name */
+    static HttpSecurity security(BrokerConfig config, Function<String, ListenerStores> stores) {
         String listener = config.http().securityListener();
         return new HttpSecurity(
                 config.getString("highwater.http.token"),
@@ -34,7 +34,7 @@ final class HttpAssembly {
                 config.getString("highwater.http.tls.key"),
                 config.getString("highwater.http.tls.trust"),
                 Node.hostNames(config),
-                config.http().hasListenerCertificate() ? () -> ListenerStores.read(current.get(), listener) : null,
+                config.http().hasListenerCertificate() ? () -> stores.apply(listener) : null,
                 ownLogin(config, listener),
                 config.http().isEncrypted() ? TlsLimits.of(config, listener) : TlsLimits.NONE);
     }

@@ -83,7 +83,11 @@ final class ReplicaAssembly {
         steps.done("deadlines", deadlines::close);
 
         peers = new PeerConnector(
-                node.vertx(), config, controlPlane::image, node.testHooks().peerAddresses());
+                node.vertx(),
+                config,
+                node.certificates(),
+                controlPlane::image,
+                node.testHooks().peerAddresses());
         steps.done("calls to other brokers", peers::close);
         ReplicaFetchers fetchers = createFetchers(steps);
         node.metrics().add(new QuotaMetrics(node.network().clientRates()::used));

@@ -3,6 +3,7 @@ package io.highwater.broker.boot;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.ListenerEndpoint;
 import io.highwater.broker.observe.http.ReadinessQuestion;
+import io.highwater.broker.security.ListenerStores;
 import io.highwater.controlplane.Hosts;
 import io.highwater.coordination.history.Phrases;
 import java.io.IOException;
@@ -23,7 +24,7 @@ public final class RunningNode {
         String node = "node that runs here, at " + Hosts.withPort(host, http.port());
         try {
             List<String> answer = ReadinessQuestion.ask(
-                    HttpAssembly.security(config, () -> config),
+                    HttpAssembly.security(config, listener -> ListenerStores.read(config, listener)),
                     host,
                     http.port(),
                     config.http().isEncrypted());

@@ -108,7 +108,7 @@ final class StatusAssembly {
         conditions.add(() -> node.certificates().inUse().stream()
                 .flatMap(each -> each.conditionAt(Instant.now()).stream())
                 .toList());
-        security = HttpAssembly.security(config, node.live()::current);
+        security = HttpAssembly.security(config, node.certificates()::stores);
         logins = HttpAssembly.logins(node, steps);
         rights = logins == null ? null : HttpAssembly.rights(node, logins);
         httpContext = ((VertxInternal) node.vertx())

@@ -3,7 +3,7 @@ package io.highwater.broker.peer;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.InvalidSettingException;
 import io.highwater.broker.config.LiveConfig;
-import io.highwater.broker.security.ListenerConfigs;
+import io.highwater.broker.security.Certificates;
 import io.highwater.broker.security.SaslLogins;
 import io.highwater.broker.security.TlsEngines;
 import io.highwater.broker.time.Clock;
@@ -56,14 +56,20 @@ public final class PeerConnector implements AutoCloseable {
      * @param addresses changes the addresses of brokers, for tests
      * @throws InvalidSettingException if this broker's own certificate or login cannot be used
      */
-    public PeerConnector(Vertx vertx, LiveConfig config, Supplier<ClusterImage> image, PeerAddresses addresses) {
-        this(vertx, config, image, addresses, new HostResolver(vertx), Clock.SYSTEM);
+    public PeerConnector(
+            Vertx vertx,
+            LiveConfig config,
+            Certificates certificates,
+            Supplier<ClusterImage> image,
+            PeerAddresses addresses) {
+        this(vertx, config, certificates, image, addresses, new HostResolver(vertx), Clock.SYSTEM);
     }
 
     /** @param clock measures silence */
     PeerConnector(
             Vertx vertx,
             LiveConfig config,
+            Certificates certificates,
             Supplier<ClusterImage> image,
             PeerAddresses addresses,
             HostResolver hosts,
@@ -80,7 +86,7 @@ public final class PeerConnector implements AutoCloseable {
         boolean encrypted = protocol == SecurityProtocol.SSL || protocol == SecurityProtocol.SASL_SSL;
         boolean hasLogin = protocol == SecurityProtocol.SASL_PLAINTEXT || protocol == SecurityProtocol.SASL_SSL;
         try {
-            this.tls = encrypted ? TlsEngines.client(atStart, listener) : null;
+            this.tls = encrypted ? certificates.forCalls(listener) : null;
             this.sasl = hasLogin ? SaslLogins.client(atStart, listener, protocol, mechanism(atStart)) : null;
         } catch (KafkaException | IllegalArgumentException e) {
             throw new InvalidSettingException(
@@ -149,18 +155,14 @@ public final class PeerConnector implements AutoCloseable {
                 });
     }
 
-    /** On a worker thread, because new certificates are read here, and a login may ask a plugin. */
+    /** On a worker thread, because encryption and a login may ask a plugin. */
     private Future<PeerHandlers> prepare(Context context, Node broker, RefusingBroker refusing) {
         if (tls == null && sasl == null) {
             return Future.succeededFuture(PeerHandlers.NONE);
         }
         return context.executeBlocking(
                 () -> {
-                    SslHandler encryption = null;
-                    if (tls != null) {
-                        useNewCertificates(tls);
-                        encryption = tls.handler(broker.host(), broker.port(), handshakes);
-                    }
+                    SslHandler encryption = tls == null ? null : tls.handler(broker.host(), broker.port(), handshakes);
                     PeerErrors errors = new PeerErrors(config.current(), listener, broker.host(), refusing);
                     PeerLogin login = sasl == null ? null : new PeerLogin(sasl, context, broker, errors, refusedLogins);
                     return new PeerHandlers(encryption, login, errors);
@@ -168,20 +170,8 @@ public final class PeerConnector implements AutoCloseable {
                 false);
     }
 
-    private void useNewCertificates(TlsEngines engines) {
-        try {
-            var unused = engines.update(ListenerConfigs.of(config.current(), listener));
-        } catch (KafkaException e) {
-            // The listener has the same ones, and a warning.
-            LOG.debug("the old certificates remain for calls to other brokers: {}", e.getMessage());
-        }
-    }
-
     @Override
     public void close() {
-        if (tls != null) {
-            tls.close();
-        }
         if (sasl != null) {
             sasl.close();
         }

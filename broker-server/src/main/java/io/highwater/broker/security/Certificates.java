@@ -9,10 +9,9 @@ import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -26,8 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the certificates of a node up to date: after a change of its settings, and when a file has changed, for which it
- * looks every few seconds. Open connections stay. Any thread; reads files on a thread of its own.
+ * Keeps the certificates of a node up to date, for its listeners and for its calls to other nodes: after a change of its
+ * settings, and when a file has changed, for which it looks every few seconds. Open connections stay. Any thread; reads
+ * files on a thread of its own.
  */
 public final class Certificates implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Certificates.class);
@@ -43,21 +43,39 @@ public final class Certificates implements AutoCloseable {
     private volatile BrokerConfig config;
     private volatile Supplier<List<X509Certificate>> ofHttp = List::of;
 
-    private record Follower(String listener, Runnable task) {}
+    /** Uses the certificates of a listener elsewhere. Used on the thread of this object. */
+    private static final class Follower {
+        final String listener;
+        final Runnable task;
 
-    /** The engines of one listener. Used on the thread of this object. */
+        /** Whether the listener has newer ones. */
+        boolean isBehind;
+
+        /** Why the last change was refused, so that it is logged once. */
+        @Nullable
+        String refusal;
+
+        Follower(String listener, Runnable task) {
+            this.listener = listener;
+            this.task = task;
+        }
+    }
+
+    /** The engines of one listener, or of the calls to that listener of other nodes. Used on the thread of this object. */
     private static final class Watched {
         final String listener;
         final TlsEngines engines;
+        final boolean isForCalls;
         Map<String, Object> configs;
 
         /** Why the last change was refused, so that it is logged once. */
         @Nullable
         String refusal;
 
-        Watched(String listener, TlsEngines engines, Map<String, Object> configs) {
+        Watched(String listener, TlsEngines engines, boolean isForCalls, Map<String, Object> configs) {
             this.listener = listener;
             this.engines = engines;
+            this.isForCalls = isForCalls;
             this.configs = configs;
         }
     }
@@ -102,8 +120,43 @@ public final class Certificates implements AutoCloseable {
 
     /** Keeps these up to date from now on. */
     public void add(String listener, TlsEngines engines) {
-        all.add(new Watched(listener, engines, ListenerConfigs.of(config, listener)));
+        all.add(new Watched(listener, engines, false, settings(listener)));
         lookFromNowOn();
+    }
+
+    /**
+     * Engines for calls to that listener of other nodes, which this object keeps up to date and closes. While this node
+     * has such a listener itself, they take the certificates that it accepts, and no others.
+     *
+     * @throws org.apache.kafka.common.KafkaException if the stores cannot be used
+     */
+    public TlsEngines forCalls(String listener) {
+        TlsEngines engines = TlsEngines.client(config, listener);
+        all.add(new Watched(listener, engines, true, settings(listener)));
+        lookFromNowOn();
+        return engines;
+    }
+
+    /** The stores that a listener has accepted. Reads their files if it is not open, or has a plugin for them. */
+    public ListenerStores stores(String listener) {
+        return open(listener)
+                .flatMap(each -> each.engines.stores())
+                .orElseGet(() -> ListenerStores.read(config, listener));
+    }
+
+    private Optional<Watched> open(String listener) {
+        return all.stream()
+                .filter(each -> !each.isForCalls && each.listener.equals(listener))
+                .findFirst();
+    }
+
+    /** Whether these decide for themselves which certificates they accept. */
+    private boolean decides(Watched each) {
+        return !each.isForCalls || open(each.listener).isEmpty();
+    }
+
+    private boolean isRefusing(String listener) {
+        return all.stream().anyMatch(each -> each.listener.equals(listener) && decides(each) && each.refusal != null);
     }
 
     /** Adds the chain that HTTP has loaded from a file of its own to {@link #inUse}. */
@@ -124,7 +177,7 @@ public final class Certificates implements AutoCloseable {
 
     /** Forgets the engines of a listener that has closed. */
     public void remove(String listener) {
-        all.removeIf(each -> each.listener.equals(listener));
+        all.removeIf(each -> !each.isForCalls && each.listener.equals(listener));
     }
 
     /** Checks and uses dynamic settings. Others than those of TLS can change even if a certificate is unusable. */
@@ -167,7 +220,7 @@ public final class Certificates implements AutoCloseable {
         return ListenerConfigs.of(config, listener);
     }
 
-    /** Calls this on the thread of this object whenever that listener has new certificates. */
+    /** Calls this on the thread of this object whenever that listener has new certificates, until it succeeds. */
     public void onChange(String listener, Runnable follower) {
         followers.add(new Follower(listener, follower));
     }
@@ -200,7 +253,9 @@ public final class Certificates implements AutoCloseable {
         CompletableFuture<Void> checked = new CompletableFuture<>();
         thread.execute(() -> {
             try {
-                remaining(then).forEach(each -> each.engines.check(ListenerConfigs.of(then, each.listener)));
+                remaining(then)
+                        .filter(this::decides)
+                        .forEach(each -> each.engines.check(ListenerConfigs.of(then, each.listener)));
                 checked.complete(null);
             } catch (RuntimeException | Error e) {
                 checked.completeExceptionally(e);
@@ -233,30 +288,34 @@ public final class Certificates implements AutoCloseable {
 
     /** Throws nothing, not even an Error: the thread would never look again. */
     private void look() {
-        Set<String> changed = new HashSet<>();
-        for (Watched each : all) {
-            try {
-                if (each.engines.update(each.configs, Instant.ofEpochMilli(clock.wallMs()))) {
-                    changed.add(each.listener);
-                    LOG.info(
-                            "listener {} has new certificates: {}; TLS by {}",
-                            each.listener,
-                            each.engines.describe(),
-                            each.engines.engine());
-                }
-                each.refusal = null;
-            } catch (RuntimeException | Error e) {
-                String refusal = String.valueOf(e.getMessage());
-                if (!refusal.equals(each.refusal)) {
-                    LOG.warn("listener {} keeps its old certificates: {}", each.listener, refusal);
-                }
-                each.refusal = refusal;
-            }
-        }
+        all.stream().filter(this::decides).forEach(each -> look(each, true));
+        all.stream()
+                .filter(each -> !decides(each) && !isRefusing(each.listener))
+                .forEach(each -> look(each, false));
         followers.stream()
-                .filter(follower -> changed.contains(follower.listener))
-                .forEach(follower -> tell(follower.task));
+                .filter(each -> each.isBehind && !isRefusing(each.listener))
+                .forEach(this::tell);
         files.forEach(this::look);
+    }
+
+    private void look(Watched each, boolean decides) {
+        String name = (each.isForCalls ? "the client for listener " : "listener ") + each.listener;
+        try {
+            Instant now = Instant.ofEpochMilli(clock.wallMs());
+            if (decides ? each.engines.update(each.configs, now) : each.engines.adopt(each.configs)) {
+                followers.stream()
+                        .filter(follower -> follower.listener.equals(each.listener))
+                        .forEach(follower -> follower.isBehind = true);
+                LOG.info("{} has new certificates: {}; TLS by {}", name, each.engines.describe(), each.engines.engine());
+            }
+            each.refusal = null;
+        } catch (RuntimeException | Error e) {
+            String refusal = String.valueOf(e.getMessage());
+            if (!refusal.equals(each.refusal)) {
+                LOG.warn("{} keeps its old certificates: {}", name, refusal);
+            }
+            each.refusal = refusal;
+        }
     }
 
     /** Tells of a change one look later: until then, a certificate may be there without its key. */
@@ -279,16 +338,23 @@ public final class Certificates implements AutoCloseable {
         each.seen = now;
     }
 
-    private void tell(Runnable follower) {
+    private void tell(Follower each) {
         try {
-            follower.run();
+            each.task.run();
+            each.isBehind = false;
+            each.refusal = null;
         } catch (RuntimeException | Error e) {
-            LOG.warn("new certificates are not used everywhere: {}", e.getMessage());
+            String refusal = String.valueOf(e.getMessage());
+            if (!refusal.equals(each.refusal)) {
+                LOG.warn("the new certificates of listener {} are not used everywhere: {}", each.listener, refusal);
+            }
+            each.refusal = refusal;
         }
     }
 
     @Override
     public void close() {
         thread.shutdownNow();
+        all.stream().filter(each -> each.isForCalls).forEach(each -> each.engines.close());
     }
 }

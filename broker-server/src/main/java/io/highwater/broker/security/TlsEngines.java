@@ -69,13 +69,19 @@ public final class TlsEngines implements AutoCloseable {
     /**
      * @param boringSsl null if the factory's engines encrypt
      * @param choice see {@link #engine}
+     * @param stores null if a plugin has them
      * @param chains read once, because a keystore in a hardware token may wait
      */
     private record Engines(
-            SslFactory factory, @Nullable SslContext boringSsl, String choice, List<X509Certificate> chains) {
-        Engines(SslFactory factory, @Nullable SslContext boringSsl, String choice) {
+            SslFactory factory,
+            @Nullable ListenerStores stores,
+            @Nullable SslContext boringSsl,
+            String choice,
+            List<X509Certificate> chains) {
+        Engines(SslFactory factory, @Nullable ListenerStores stores, @Nullable SslContext boringSsl, String choice) {
             this(
                     factory,
+                    stores,
                     boringSsl,
                     choice,
                     ListenerStores.chains(factory.sslEngineFactory().keystore()));
@@ -104,7 +110,7 @@ public final class TlsEngines implements AutoCloseable {
      *
      * @throws org.apache.kafka.common.KafkaException if the stores cannot be used
      */
-    public static TlsEngines client(BrokerConfig config, String listener) {
+    static TlsEngines client(BrokerConfig config, String listener) {
         return of(
                 ConnectionMode.CLIENT,
                 config,
@@ -158,6 +164,7 @@ public final class TlsEngines implements AutoCloseable {
             return new Engines(
                     factory,
                     null,
+                    null,
                     factory.sslEngineFactory().getClass().getName() + ", because ssl.engine.factory.class is set");
         }
         ListenerStores stores = new ListenerStores(factory.sslEngineFactory(), with);
@@ -167,13 +174,14 @@ public final class TlsEngines implements AutoCloseable {
                 ? Optional.of("other nodes may have keys that BoringSSL refuses")
                 : rules.objection(with, factory.sslEngineFactory());
         if (objection.isPresent()) {
-            return new Engines(factory, null, "the JDK, because " + objection.get());
+            return new Engines(factory, stores, null, "the JDK, because " + objection.get());
         }
         try {
             SslContext context = BoringSslContexts.like(factory.createSslEngine("", 0), stores, rules.forbidsSha1());
-            return new Engines(factory, context, "BoringSSL, because it needs less CPU and keeps these settings");
+            return new Engines(
+                    factory, stores, context, "BoringSSL, because it needs less CPU and keeps these settings");
         } catch (SSLException e) {
-            return new Engines(factory, null, "the JDK, because BoringSSL cannot be used: " + e.getMessage());
+            return new Engines(factory, stores, null, "the JDK, because BoringSSL cannot be used: " + e.getMessage());
         }
     }
 
@@ -241,10 +249,7 @@ public final class TlsEngines implements AutoCloseable {
 
     synchronized boolean update(Map<String, Object> newConfigs, Instant now) {
         SslFactory factory = current.factory;
-        Map<String, Object> next = new HashMap<>(configs);
-        for (String name : factory.reconfigurableConfigs()) {
-            next.put(name, newConfigs.get(name));
-        }
+        Map<String, Object> next = withStoresOf(newConfigs);
         checkFiles(next);
         if (!factory.sslEngineFactory().shouldBeRebuilt(next)) {
             return false;
@@ -262,13 +267,36 @@ public final class TlsEngines implements AutoCloseable {
             replacement.factory.close();
             throw new ConfigException("the new certificate is valid until " + end + " only, and the old one longer");
         }
+        use(replacement, next);
+        return true;
+    }
+
+    /** As {@link #update}, for stores that the listener has accepted: it does not matter how they differ from these. */
+    synchronized boolean adopt(Map<String, Object> newConfigs) {
+        Map<String, Object> next = withStoresOf(newConfigs);
+        checkFiles(next);
+        if (!current.factory.sslEngineFactory().shouldBeRebuilt(next)) {
+            return false;
+        }
+        use(engines(next), next);
+        return true;
+    }
+
+    private Map<String, Object> withStoresOf(Map<String, Object> newConfigs) {
+        Map<String, Object> next = new HashMap<>(configs);
+        for (String name : current.factory.reconfigurableConfigs()) {
+            next.put(name, newConfigs.get(name));
+        }
+        return next;
+    }
+
+    private void use(Engines replacement, Map<String, Object> itsConfigs) {
         if (previous != null) {
             previous.factory.close();
         }
         previous = current;
         current = replacement;
-        configs.putAll(next);
-        return true;
+        configs.putAll(itsConfigs);
     }
 
     /**
@@ -304,6 +332,11 @@ public final class TlsEngines implements AutoCloseable {
     /** The certificates that new connections get, with the authorities in their chains. */
     List<X509Certificate> chains() {
         return current.chains;
+    }
+
+    /** The stores in use; empty if a plugin has them. */
+    Optional<ListenerStores> stores() {
+        return Optional.ofNullable(current.stores);
     }
 
     /** When all certificates are valid. */

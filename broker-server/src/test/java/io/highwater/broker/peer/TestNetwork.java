@@ -2,6 +2,7 @@ package io.highwater.broker.peer;
 
 import io.highwater.broker.config.LiveConfig;
 import io.highwater.broker.net.Loopback;
+import io.highwater.broker.security.Certificates;
 import io.highwater.broker.time.SteppedClock;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.PeerAddresses;
@@ -32,7 +33,9 @@ public final class TestNetwork implements AutoCloseable {
             InetAddress old = oldAddresses.poll();
             return old == null ? InetAddress.getAllByName("127.0.0.1") : new InetAddress[] {old};
         });
-        return new PeerConnector(vertx, config, image, PeerAddresses.NONE, hosts, clock);
+        Certificates certificates = new Certificates(config.current());
+        sockets.add(certificates::close);
+        return new PeerConnector(vertx, config, certificates, image, PeerAddresses.NONE, hosts, clock);
     }
 
     /** The next lookup gives an address that ignores attempts to connect to this port. Needs Linux. */

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -127,6 +128,66 @@ class CertificatesTest {
         certificates.use(config(authority.endingIn("other", 3).pem())).join();
 
         assertThat(certificates.inUse()).isNotEmpty().isEqualTo(before);
+    }
+
+    @Test
+    void callsAndHttpHaveTheCertificatesThatTheListenerAcceptsAndNoOthers() throws IOException {
+        TlsEngines calls = certificates.forCalls("INSIDE");
+        List<X509Certificate> first = engines.chains();
+
+        renewWith(authority.issue("other"));
+        assertThat(calls.chains()).isEqualTo(first);
+        assertThat(certificates.stores("INSIDE").certificates()).containsExactly(first.get(0));
+
+        renewWith(authority.endingIn("broker", 30));
+        assertThat(calls.chains()).isEqualTo(engines.chains()).isNotEqualTo(first);
+        assertThat(certificates.stores("INSIDE").certificates())
+                .containsExactly(engines.chains().get(0));
+    }
+
+    /** As after a start at which dynamic settings name newer stores than the settings file. */
+    @Test
+    void callsTakeTheStoresWithWhichTheListenerOpensHoweverTheyDiffer() throws IOException {
+        certificates.remove("INSIDE");
+        TlsEngines calls = certificates.forCalls("INSIDE");
+        TestCertificate newer = new TestCertificates(Files.createDirectory(directory.resolve("new"))).issue("other");
+        BrokerConfig now =
+                config(newer.pem(), "ssl.truststore.location", newer.trusted().toString());
+        certificates.use(now).join();
+
+        try (TlsEngines opened = TlsEngines.server(now, new ListenerEndpoint("INSIDE", SecurityProtocol.SSL, "", 0))) {
+            certificates.add("INSIDE", opened);
+            look();
+
+            assertThat(calls.chains()).isEqualTo(opened.chains());
+        }
+    }
+
+    @Test
+    void aFollowerThatFailsIsCalledUntilItSucceeds() throws IOException {
+        AtomicInteger attempts = new AtomicInteger();
+        certificates.onChange("INSIDE", () -> {
+            if (attempts.incrementAndGet() == 1) {
+                throw new ConfigException("a file is missing");
+            }
+        });
+
+        renewWith(authority.endingIn("broker", 30));
+        look();
+        look();
+
+        assertThat(attempts).hasValue(2);
+    }
+
+    private void renewWith(TestCertificate next) throws IOException {
+        Files.move(next.pem(), broker.pem(), StandardCopyOption.REPLACE_EXISTING);
+        look();
+    }
+
+    /** Returns after a whole look that has begun since the call. */
+    private void look() {
+        long before = clock.timersOf(Certificates.LOOK_EVERY_MS);
+        clock.skipUntil(Certificates.LOOK_EVERY_MS, () -> clock.timersOf(Certificates.LOOK_EVERY_MS) > before + 1);
     }
 
     @Test

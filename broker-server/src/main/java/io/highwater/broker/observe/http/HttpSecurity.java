@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  *     highwater.http.tls.trust})
  * @param hostNames this node's names besides those of the loopback interface, {@code *} for any; of no meaning unless
  *     {@link #isOpen}
- * @param listener the certificates of the listener for other nodes, read anew at each call; null without encryption.
+ * @param listener the certificates of the listener for other nodes, as it has them now; null without encryption.
  *     They hold where there are none of the above, and this node shows them to others
  * @param ownLogin by which other nodes know this one; null if it has no password
  * @param limits the protocols and suites of that listener

@@ -11,10 +11,12 @@ import io.highwater.broker.peer.PeerConnector;
 import io.highwater.broker.peer.PeerRequest;
 import io.highwater.broker.peer.PeerRequests;
 import io.highwater.broker.peer.ScriptedLeader;
+import io.highwater.broker.security.Certificates;
 import io.highwater.broker.security.SaslExchange;
 import io.highwater.broker.security.SaslLogins;
 import io.highwater.broker.security.TestCertificate;
 import io.highwater.broker.security.TestCertificates;
+import io.highwater.broker.time.SkippingClock;
 import io.highwater.controlplane.BrokerView;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.ImageBuilder;
@@ -32,6 +34,9 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
 import java.security.KeyStore;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
@@ -80,6 +85,8 @@ class SecuredPeerTest {
     private static TestCertificate theirs;
 
     private final Vertx vertx = Vertx.vertx();
+    private final SkippingClock clock = new SkippingClock();
+    private Certificates renewals;
     private ScriptedLeader other;
     private PeerConnector peers;
     private PeerRequests requests;
@@ -95,6 +102,7 @@ class SecuredPeerTest {
     void stop() throws IOException {
         requests.close();
         peers.close();
+        renewals.close();
         other.close();
         vertx.close().await();
     }
@@ -136,6 +144,7 @@ class SecuredPeerTest {
         await().until(first::succeeded);
 
         certificates.issue("renewed");
+        lookAtTheFiles();
         other.disconnect();
         await().until(() -> {
             Future<ApiMessage> next = ask();
@@ -143,6 +152,28 @@ class SecuredPeerTest {
         });
 
         assertThat(seen).hasSize(2).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void aChangeOfAuthorityIsFollowedWithoutAnyConnection(@TempDir Path directory) throws Exception {
+        TestCertificates old = new TestCertificates(Files.createDirectory(directory.resolve("old")));
+        TestCertificate mine = old.issue("this");
+        start("SSL", mine.pemSettings(), tls(theirs), accepted -> {});
+
+        Files.writeString(mine.trusted(), Files.readString(certificates.authority()), StandardOpenOption.APPEND);
+        Files.setLastModifiedTime(mine.trusted(), FileTime.fromMillis(1));
+        lookAtTheFiles();
+        Files.copy(own.pem(), mine.pem(), StandardCopyOption.REPLACE_EXISTING);
+        Files.setLastModifiedTime(mine.pem(), FileTime.fromMillis(1));
+        lookAtTheFiles();
+
+        assertThat(answered(ask())).isTrue();
+    }
+
+    /** Twice, because the first look may have begun before the call. */
+    private void lookAtTheFiles() {
+        clock.skip(60_000);
+        clock.skip(60_000);
     }
 
     private boolean answered(Future<ApiMessage> next) throws IOException {
@@ -326,7 +357,8 @@ class SecuredPeerTest {
                 .broker(new BrokerView(
                         OTHER, 1, Uuid.randomUuid(), false, false, null, Map.of("INSIDE", endpoint), List.of()))
                 .build();
-        peers = new PeerConnector(vertx, new LiveConfig(config), () -> image, PeerAddresses.NONE);
+        renewals = new Certificates(config, clock);
+        peers = new PeerConnector(vertx, new LiveConfig(config), renewals, () -> image, PeerAddresses.NONE);
         requests = new PeerRequests("test", vertx, config, peers);
     }
 
