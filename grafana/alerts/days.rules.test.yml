@@ -59,6 +59,20 @@ tests:
               description: "The broker does not check all its logs within highwater.scrub.interval.ms, so corruption can stay unnoticed for longer."
               runbook: "Raise highwater.scrub.bytes.per.second with kafka-configs: each 10 TB of logs need 16 MiB/s to be checked in a week. If highwater_scrub_bytes_total grows more slowly than that setting, the disk is too slow or the segments are tiny; then raise the interval."
 
+  - name: one node refuses a renewal for 20 minutes, and another for one scrape
+    interval: 1m
+    input_series:
+      - {series: 'highwater_certificate_refused_renewals{instance="long"}', values: '0 1x19 0x10'}
+      - {series: 'highwater_certificate_refused_renewals{instance="short"}', values: '0x14 1 0x15'}
+    promql_expr_test:
+      - expr: ALERTS{alertname="CertificateRenewalRefused",alertstate="firing"}
+        eval_time: 15m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="CertificateRenewalRefused",alertstate="firing",instance="long",severity="warning"}', value: 1}
+      - expr: ALERTS{alertname="CertificateRenewalRefused",alertstate="firing"}
+        eval_time: 30m
+        exp_samples: []
+
   - name: one certificate expires after an hour, one is renewed before that, and one has 15 days left
     interval: 5m
     input_series:

@@ -83,6 +83,14 @@ groups:
           summary: "The certificate {{ $labels.subject }} of {{ $labels.instance }} expired {{ $value | humanizeDuration }} ago"
           description: "Clients and nodes that check it cannot open new connections to listener {{ $labels.listener }}."
           runbook: "As CertificateExpiresSoon. Open connections still work, so restart nothing before the certificate is renewed."
+      - alert: CertificateRenewalRefused
+        expr: highwater_certificate_refused_renewals > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot use a new certificate, truststore or token"
+          description: "The node keeps the old one, which may expire. A restart would load the new one, or fail."
+          runbook: "highwater why gives the reason. Correct the file, which needs no restart."
 
   - name: highwater-replication
     rules:

@@ -379,7 +379,7 @@ public final class Broker {
         steps.done("long work", network.longWork()::close);
         Certificates certificates = new Certificates(config);
         steps.done("updates of certificates", certificates::close);
-        metrics.add(new CertificateMetrics(certificates::inUse));
+        metrics.add(new CertificateMetrics(certificates::inUse, certificates::refused));
         ControllerCertificates.follow(config, certificates, controlPlane);
         LiveConfig live = new LiveConfig(config);
         NetworkSettings.follow(live, network);

@@ -11,6 +11,7 @@ import io.highwater.broker.disk.DiskWorkers;
 import io.highwater.broker.inspection.Condition;
 import io.highwater.broker.inspection.Conditions;
 import io.highwater.broker.inspection.NodeHealth;
+import io.highwater.broker.inspection.RefusedRenewal;
 import io.highwater.broker.inspection.journal.IsrHistory;
 import io.highwater.broker.inspection.journal.Journal;
 import io.highwater.broker.inspection.journal.ReaderWatch;
@@ -107,6 +108,9 @@ final class StatusAssembly {
         conditions.add(node.network().memory()::shortages);
         conditions.add(() -> node.certificates().inUse().stream()
                 .flatMap(each -> each.conditionAt(Instant.now()).stream())
+                .toList());
+        conditions.add(() -> node.certificates().refused().stream()
+                .map(RefusedRenewal::condition)
                 .toList());
         security = HttpAssembly.security(config, node.certificates()::stores);
         logins = HttpAssembly.logins(node, steps);

@@ -70,6 +70,9 @@ public enum Cause {
     LINK_BROKEN(Section.NODES, "One broker cannot fetch from another, or cannot reach it."),
     STEP_MODE(Section.NODES, "[Step mode](http.md#step-mode) holds fetches. This does not count as trouble."),
     CERTIFICATE_INVALID(Section.NODES, "A listener's certificate has expired, or is not valid yet."),
+    RENEWAL_REFUSED(
+            Section.NODES,
+            "A node cannot use a [new certificate](authentication-and-plugins.md#new-certificates), truststore or token for metrics, and keeps the old one."),
     DISK_STALLED(Section.NODES, "A disk hangs, or is very slow."),
     DISK_FULL(
             Section.NODES,

@@ -3,12 +3,14 @@ package io.highwater.broker.security;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.LiveConfig;
 import io.highwater.broker.inspection.CertificateValidity;
+import io.highwater.broker.inspection.RefusedRenewal;
 import io.highwater.broker.thread.Threads;
 import io.highwater.broker.time.Clock;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,6 +34,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Certificates implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Certificates.class);
+    private static final String CERTIFICATES_OF = "the certificates of listener ";
     static final long LOOK_EVERY_MS = 3_000;
     private static final long MAX_CHECK_SECONDS = 60;
 
@@ -51,9 +55,8 @@ public final class Certificates implements AutoCloseable {
         /** Whether the listener has newer ones. */
         boolean isBehind;
 
-        /** Why the last change was refused, so that it is logged once. */
-        @Nullable
-        String refusal;
+        /** Why the last change was refused, until one is accepted. Any thread reads it. */
+        volatile @Nullable String refusal;
 
         Follower(String listener, Runnable task) {
             this.listener = listener;
@@ -68,9 +71,8 @@ public final class Certificates implements AutoCloseable {
         final boolean isForCalls;
         Map<String, Object> configs;
 
-        /** Why the last change was refused, so that it is logged once. */
-        @Nullable
-        String refusal;
+        /** Why the last change was refused, until one is accepted. Any thread reads it. */
+        volatile @Nullable String refusal;
 
         Watched(String listener, TlsEngines engines, boolean isForCalls, Map<String, Object> configs) {
             this.listener = listener;
@@ -90,15 +92,21 @@ public final class Certificates implements AutoCloseable {
 
         List<Long> seen;
 
-        /** Why the last change was refused, so that it is logged once. */
-        @Nullable
-        String refusal;
+        /** Why the last change was refused, until one is accepted. Any thread reads it. */
+        volatile @Nullable String refusal;
 
         WatchedFiles(List<Path> files, Runnable follower) {
             this.files = files;
             this.follower = follower;
             this.used = changedAtMs();
             this.seen = used;
+        }
+
+        String names() {
+            return files.stream()
+                    .map(file -> String.valueOf(file.getFileName()))
+                    .distinct()
+                    .collect(Collectors.joining(" and "));
         }
 
         List<Long> changedAtMs() {
@@ -173,6 +181,21 @@ public final class Certificates implements AutoCloseable {
                         ofHttp.get().stream().map(one -> CertificateValidity.of(CertificateValidity.HTTP, one)))
                 .distinct()
                 .toList();
+    }
+
+    /** The renewals that the last look has refused, one for each listener or set of files. Never waits. */
+    public List<RefusedRenewal> refused() {
+        Map<String, RefusedRenewal> found = new LinkedHashMap<>();
+        all.forEach(each -> note(found, CERTIFICATES_OF + each.listener, each.refusal));
+        followers.forEach(each -> note(found, CERTIFICATES_OF + each.listener, each.refusal));
+        files.forEach(each -> note(found, each.names(), each.refusal));
+        return List.copyOf(found.values());
+    }
+
+    private static void note(Map<String, RefusedRenewal> found, String subject, @Nullable String reason) {
+        if (reason != null) {
+            found.putIfAbsent(subject, new RefusedRenewal(subject, reason));
+        }
     }
 
     /** Forgets the engines of a listener that has closed. */
@@ -321,7 +344,9 @@ public final class Certificates implements AutoCloseable {
     /** Tells of a change one look later: until then, a certificate may be there without its key. */
     private void look(WatchedFiles each) {
         List<Long> now = each.changedAtMs();
-        if (now.equals(each.seen) && !now.equals(each.used)) {
+        if (now.equals(each.used)) {
+            each.refusal = null; // the old files may have been moved back
+        } else if (now.equals(each.seen)) {
             try {
                 each.files.forEach(file -> TlsEngines.checkFile(file.toFile()));
                 each.follower.run();

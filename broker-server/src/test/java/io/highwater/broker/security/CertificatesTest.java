@@ -9,6 +9,7 @@ import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.ListenerEndpoint;
 import io.highwater.broker.config.LiveConfig;
 import io.highwater.broker.inspection.CertificateValidity;
+import io.highwater.broker.inspection.RefusedRenewal;
 import io.highwater.broker.time.SkippingClock;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -177,6 +178,51 @@ class CertificatesTest {
         look();
 
         assertThat(attempts).hasValue(2);
+    }
+
+    @Test
+    void aRefusedRenewalIsShownOnceUntilOneIsAccepted() throws IOException {
+        var unused = certificates.forCalls("INSIDE");
+        assertThat(certificates.refused()).isEmpty();
+
+        renewWith(authority.issue("other"));
+        assertThat(certificates.refused())
+                .map(RefusedRenewal::condition)
+                .singleElement()
+                .satisfies(shown -> {
+                    assertThat(shown.text()).isEqualTo("it has refused the renewal of the certificates of listener INSIDE");
+                    assertThat(shown.remedy()).contains("DistinguishedName");
+                });
+
+        renewWith(authority.endingIn("broker", 30));
+        assertThat(certificates.refused()).isEmpty();
+    }
+
+    @Test
+    void aRenewalThatIsNotUsedEverywhereIsShown() throws IOException {
+        certificates.onChange("INSIDE", () -> {
+            throw new ConfigException("a file is missing");
+        });
+
+        renewWith(authority.endingIn("broker", 30));
+
+        assertThat(certificates.refused())
+                .containsExactly(new RefusedRenewal("the certificates of listener INSIDE", "a file is missing"));
+    }
+
+    @Test
+    void aRefusedFileIsShownUntilTheOldOneIsBack() throws IOException {
+        Path file = Files.writeString(directory.resolve("http.pem"), "old");
+        certificates.onChange(List.of(file), () -> {});
+
+        Path away = Files.move(file, directory.resolve("away.pem"));
+        look();
+        look();
+        assertThat(certificates.refused()).containsExactly(new RefusedRenewal("http.pem", file + " does not exist"));
+
+        Files.move(away, file);
+        look();
+        assertThat(certificates.refused()).isEmpty();
     }
 
     private void renewWith(TestCertificate next) throws IOException {

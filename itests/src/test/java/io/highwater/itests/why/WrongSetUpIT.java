@@ -11,8 +11,12 @@ import io.highwater.broker.security.TestCertificates;
 import io.highwater.itests.rig.Clients;
 import io.highwater.itests.rig.Ports;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -68,6 +72,49 @@ class WrongSetUpIT {
                     .hasLineCount(1);
         } finally {
             broker.stop();
+        }
+    }
+
+    @Test
+    void aRefusedRenewalIsNamedAndCountedUntilItIsCorrected() throws Exception {
+        List<Integer> ports = Ports.free(4);
+        TestCertificates authority = new TestCertificates(directory);
+        TestCertificate own = authority.issue("broker");
+        Map<String, String> settings = new HashMap<>(own.pemSettings());
+        settings.put("log.dirs", directory.resolve("data").toString());
+        settings.put(
+                "listeners",
+                "PLAINTEXT://127.0.0.1:" + ports.get(0) + ",CONTROLLER://127.0.0.1:" + ports.get(1)
+                        + ",SSL://127.0.0.1:" + ports.get(2));
+        settings.put("listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SSL:SSL");
+        settings.put("highwater.http.port", ports.get(3).toString());
+        String url = "http://127.0.0.1:" + ports.get(3);
+
+        Broker broker = Broker.start(BrokerConfig.load(null, settings), "a test", new StopRequest());
+        try {
+            Files.move(authority.issue("other").pem(), own.pem(), StandardCopyOption.ATOMIC_MOVE);
+            Stage.eventually()
+                    .untilAsserted(() -> assertThat(
+                                    CommandRun.of("why", "--url", url).out())
+                            .contains("! Broker 1 has refused the renewal of the certificates of listener SSL.")
+                            .contains("DistinguishedName"));
+            Stage.eventually()
+                    .untilAsserted(() ->
+                            assertThat(metrics(url)).containsPattern("(?m)^highwater_certificate_refused_renewals 1"));
+
+            Files.move(authority.endingIn("broker", 60).pem(), own.pem(), StandardCopyOption.ATOMIC_MOVE);
+            Stage.eventually()
+                    .untilAsserted(() ->
+                            assertThat(metrics(url)).containsPattern("(?m)^highwater_certificate_refused_renewals 0"));
+            assertThat(CommandRun.of("why", "--url", url).out()).contains("1 broker").doesNotContain("renewal");
+        } finally {
+            broker.stop();
+        }
+    }
+
+    private static String metrics(String url) throws IOException {
+        try (InputStream in = URI.create(url + "/metrics").toURL().openStream()) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
         }
     }
 

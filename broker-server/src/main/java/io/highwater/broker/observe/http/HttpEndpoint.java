@@ -168,17 +168,17 @@ public final class HttpEndpoint {
         }
     }
 
-    /** Uses the certificates that the files have now, for new connections. Reads files. */
+    /** Uses the certificates that the files have now, for new connections. Reads files, and waits. */
     public void renewCertificates() {
         HttpServer open = server;
         HttpServerOptions options = new HttpServerOptions();
         security.secure(options);
         if (open != null && options.isSsl()) {
             List<X509Certificate> chain = security.check(options, vertx, true);
-            open.updateSSLOptions(options.getSslOptions(), true) // the same files have new content
-                    .onSuccess(renewed -> ownChain = chain)
-                    .onSuccess(renewed -> LOG.info("HTTP has new certificates"))
-                    .onFailure(cause -> LOG.warn("HTTP keeps its old certificates: {}", cause.getMessage()));
+            // Forced, because the same files have new content.
+            HttpSecurity.awaitRenewal(open.updateSSLOptions(options.getSslOptions(), true));
+            ownChain = chain;
+            LOG.info("HTTP has new certificates");
         }
     }
 

@@ -394,7 +394,7 @@ public final class HttpPeers implements Peers {
         return connected;
     }
 
-    /** Uses the certificates that the files have now, for new connections. Reads files. */
+    /** Uses the certificates that the files have now, for new connections. Reads files, and waits. */
     public void renewCertificates() {
         Connected open;
         synchronized (this) {
@@ -403,9 +403,8 @@ public final class HttpPeers implements Peers {
         if (open != null) {
             HttpClientOptions options = new HttpClientOptions();
             security.secure(options);
-            open.client
-                    .updateSSLOptions(options.getSslOptions(), true) // the same files have new content
-                    .onFailure(cause -> LOG.warn("requests to other brokers keep the old certificates", cause));
+            // Forced, because the same files have new content.
+            HttpSecurity.awaitRenewal(open.client.updateSSLOptions(options.getSslOptions(), true));
         }
     }
 

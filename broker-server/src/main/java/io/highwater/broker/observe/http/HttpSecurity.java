@@ -4,6 +4,7 @@ import io.highwater.broker.security.CertificateKeys;
 import io.highwater.broker.security.ListenerStores;
 import io.highwater.broker.security.TlsEngines;
 import io.highwater.broker.security.TlsLimits;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.ClientAuth;
 import io.vertx.core.http.HttpClientOptions;
@@ -21,6 +22,8 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.net.ssl.X509KeyManager;
@@ -85,6 +88,7 @@ public record HttpSecurity(
     }
 
     private static final String BEARER = "Bearer ";
+    private static final long MAX_RENEWAL_SECONDS = 60;
 
     /**
      * Whether there is neither a token nor a certificate of its own: then only {@link HostNames} keep out a page whose
@@ -197,6 +201,18 @@ public record HttpSecurity(
         }
         if (trusted != null) {
             client.setTrustOptions(new PemTrustOptions().addCertPath(trusted));
+        }
+    }
+
+    /** @throws ConfigException if Vert.x keeps the old certificates */
+    static void awaitRenewal(Future<Boolean> renewal) {
+        try {
+            renewal.toCompletionStage()
+                    .toCompletableFuture()
+                    .orTimeout(MAX_RENEWAL_SECONDS, TimeUnit.SECONDS)
+                    .join();
+        } catch (CompletionException e) {
+            throw new ConfigException("HTTP cannot use them: " + e.getCause());
         }
     }
 
