@@ -130,9 +130,12 @@ class ProtocolExtensionsTest {
         HttpTicketField.addTo(response, "IN");
 
         assertThat(HttpTicketField.request().unknownTaggedFields()).containsExactly(field(10_020, ""));
-        assertThat(HttpTicketField.asksForTicket(HttpTicketField.request(), true)).isTrue();
-        assertThat(HttpTicketField.asksForTicket(HttpTicketField.requestForPlainHttp(), false)).isTrue();
-        assertThat(HttpTicketField.asksForTicket(HttpTicketField.requestForPlainHttp(), true)).isFalse();
+        assertThat(HttpTicketField.asksForTicket(HttpTicketField.request(), true))
+                .isTrue();
+        assertThat(HttpTicketField.asksForTicket(HttpTicketField.requestForPlainHttp(), false))
+                .isTrue();
+        assertThat(HttpTicketField.asksForTicket(HttpTicketField.requestForPlainHttp(), true))
+                .isFalse();
         assertThat(response.unknownTaggedFields()).containsExactly(field(10_020, "494e"));
     }
 

@@ -91,7 +91,9 @@ final class HttpAssembly {
     /** Adds a ticket to the responses of the listeners, for clients that ask for one. */
     static void addTickets(RequestRouter.Builder routes, BrokerConfig config, HttpRights rights) {
         routes.watch(ApiKeys.DESCRIBE_CLUSTER, (request, response) -> {
-            if (response != null && HttpTicketField.asksForTicket(request.body(), config.http().isEncrypted())) {
+            if (response != null
+                    && HttpTicketField.asksForTicket(
+                            request.body(), config.http().isEncrypted())) {
                 String ticket =
                         rights.ticketFor(request, request.client().listener().equals(config.interBrokerListenerName()));
                 if (ticket != null) {

@@ -122,8 +122,12 @@ final class BrokerHttp {
         for (Node broker : cluster.brokers()) {
             if (WrongNode.name(cluster.id(), broker.id()).equals(name)) {
                 try (BrokerConnections listeners = client.brokers("highwater-why")) {
-                    return HttpTicketField.read(
-                            listeners.send(broker, new DescribeClusterRequest.Builder(isEncrypted() ? HttpTicketField.request() : HttpTicketField.requestForPlainHttp())));
+                    return HttpTicketField.read(listeners.send(
+                            broker,
+                            new DescribeClusterRequest.Builder(
+                                    isEncrypted()
+                                            ? HttpTicketField.request()
+                                            : HttpTicketField.requestForPlainHttp())));
                 }
             }
         }

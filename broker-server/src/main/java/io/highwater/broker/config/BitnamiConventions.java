@@ -1,16 +1,16 @@
 package io.highwater.broker.config;
 
-import java.util.Set;
-import java.util.HashSet;
-import java.util.ArrayList;
 import io.highwater.controlplane.Hosts;
 import io.highwater.controlplane.access.PublicPassword;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -171,14 +171,19 @@ final class BitnamiConventions {
 
     private void warnOfPublicPassword(String place, String entries) {
         String isPublic = "\\s*=\\s*[\"']?" + PublicPassword.TEXT + "[\"'\\s;]";
-        if (Pattern.compile("(password|user_[^\\s=]+)" + isPublic).matcher(entries).find()) {
+        if (Pattern.compile("(password|user_[^\\s=]+)" + isPublic)
+                .matcher(entries)
+                .find()) {
             String name = "([^\\s=\"';]+)";
             String username = "username\\s*=\\s*[\"']?" + name;
             for (String form : List.of(
                     "user_" + name + isPublic,
                     username + "[^;]*password" + isPublic,
                     "password" + isPublic + "[^;]*" + username)) {
-                Pattern.compile(form).matcher(entries).results().forEach(each -> withOwnPublicPassword.add(each.group(1)));
+                Pattern.compile(form)
+                        .matcher(entries)
+                        .results()
+                        .forEach(each -> withOwnPublicPassword.add(each.group(1)));
             }
             variables.note("warning: a user in " + place + " has the default password, which is public");
         }

@@ -6,6 +6,7 @@ import java.util.regex.Pattern;
 public final class UrlSecrets {
     /** The second form has a password with / or ?, as in a key that was pasted without escaping. */
     private static final Pattern LOGIN = Pattern.compile("://(?:[^/?\\s]*@|[^/:?\\[\\s]+:(?!\\d+[/?,&])[^@\\s]*@)");
+
     private static final Pattern QUERY = Pattern.compile("(?i)(https?://[^?\\s]*+\\?)\\S*[^\\s,.)]");
 
     private UrlSecrets() {}

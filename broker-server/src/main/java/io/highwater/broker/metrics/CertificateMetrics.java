@@ -31,7 +31,8 @@ public final class CertificateMetrics implements SeriesSource {
                 "highwater_certificate_expiry_timestamp_seconds",
                 "End of each certificate in the chains in use, by listener and subject");
         earliest.forEach((labels, end) -> out.sample(end, "listener", labels.listener(), "subject", labels.subject()));
-        out.gauge("highwater_certificate_refused_renewals", "Listeners and files whose new contents the node cannot use");
+        out.gauge(
+                "highwater_certificate_refused_renewals", "Listeners and files whose new contents the node cannot use");
         out.sample(refused.get().size());
     }
 }

@@ -329,7 +329,8 @@ public final class Certificates implements AutoCloseable {
                 followers.stream()
                         .filter(follower -> follower.listener.equals(each.listener))
                         .forEach(follower -> follower.isBehind = true);
-                LOG.info("{} has new certificates: {}; TLS by {}", name, each.engines.describe(), each.engines.engine());
+                LOG.info(
+                        "{} has new certificates: {}; TLS by {}", name, each.engines.describe(), each.engines.engine());
             }
             each.refusal = null;
         } catch (RuntimeException | Error e) {

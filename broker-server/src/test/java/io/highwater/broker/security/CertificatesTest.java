@@ -190,7 +190,8 @@ class CertificatesTest {
                 .map(RefusedRenewal::condition)
                 .singleElement()
                 .satisfies(shown -> {
-                    assertThat(shown.text()).isEqualTo("it has refused the renewal of the certificates of listener INSIDE");
+                    assertThat(shown.text())
+                            .isEqualTo("it has refused the renewal of the certificates of listener INSIDE");
                     assertThat(shown.remedy()).contains("DistinguishedName");
                 });
 

@@ -63,7 +63,9 @@ class PausedLeaderIT {
                 writeWithAcksOne(socket);
                 leader.resume();
 
-                assertThat(socket.getInputStream().read()).as("the end of the connection").isEqualTo(-1);
+                assertThat(socket.getInputStream().read())
+                        .as("the end of the connection")
+                        .isEqualTo(-1);
             }
         }
     }

@@ -94,10 +94,10 @@ class WrongSetUpIT {
         try {
             Files.move(authority.issue("other").pem(), own.pem(), StandardCopyOption.ATOMIC_MOVE);
             Stage.eventually()
-                    .untilAsserted(() -> assertThat(
-                                    CommandRun.of("why", "--url", url).out())
-                            .contains("! Broker 1 has refused the renewal of the certificates of listener SSL.")
-                            .contains("DistinguishedName"));
+                    .untilAsserted(
+                            () -> assertThat(CommandRun.of("why", "--url", url).out())
+                                    .contains("! Broker 1 has refused the renewal of the certificates of listener SSL.")
+                                    .contains("DistinguishedName"));
             Stage.eventually()
                     .untilAsserted(() ->
                             assertThat(metrics(url)).containsPattern("(?m)^highwater_certificate_refused_renewals 1"));
@@ -106,7 +106,9 @@ class WrongSetUpIT {
             Stage.eventually()
                     .untilAsserted(() ->
                             assertThat(metrics(url)).containsPattern("(?m)^highwater_certificate_refused_renewals 0"));
-            assertThat(CommandRun.of("why", "--url", url).out()).contains("1 broker").doesNotContain("renewal");
+            assertThat(CommandRun.of("why", "--url", url).out())
+                    .contains("1 broker")
+                    .doesNotContain("renewal");
         } finally {
             broker.stop();
         }

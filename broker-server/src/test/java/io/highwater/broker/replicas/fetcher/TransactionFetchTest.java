@@ -1,10 +1,10 @@
 package io.highwater.broker.replicas.fetcher;
 
-import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.broker.disk.HeldSyncs;
 import java.io.IOException;
+import java.util.Map;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
