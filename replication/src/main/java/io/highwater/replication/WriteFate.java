@@ -20,6 +20,8 @@ public enum WriteFate {
     UNKNOWABLE;
 
     /**
+     * Decides by the leader's answer to that fetch.
+     *
      * @param write its leader epoch, and the offset behind its last record
      * @param asked the position of the fetch: this write, or a later one of the same partition
      */

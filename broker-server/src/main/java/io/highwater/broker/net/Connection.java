@@ -562,7 +562,10 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
             context().writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(sent -> {
                 if (phase == Phase.CLOSING) {
                     ConnectionGate.endOutput(context().channel());
-                    var unused = context().executor().schedule(this::closeSocket, LINGER_MS, TimeUnit.MILLISECONDS);
+                    Runnable close = () -> {
+                        ChannelFuture unused = closeSocket();
+                    };
+                    var unused = context().executor().schedule(close, LINGER_MS, TimeUnit.MILLISECONDS);
                 } else {
                     ChannelFuture unused = closeSocket();
                 }

@@ -72,6 +72,8 @@ public final class UnconfirmedWrites {
     }
 
     /**
+     * Asks nobody yet.
+     *
      * @param image the newest
      * @param timer runs a task after so many milliseconds
      */
