@@ -65,6 +65,7 @@ class MixedClusterIT {
                         kinds,
                         "highwater.balance.disk.max.percent=100",
                         "highwater.election.max.wait.ms=600000",
+                        "highwater.link.watch.enable=false", // or a leader without followers would hold acks=1
                         "log.cleaner.dedupe.buffer.size=4194304");
                 InJvmNode returned = new InJvmNode(cluster.node(HIGHWATER_LEADER))) {
             if (!ours) {
