@@ -498,11 +498,11 @@ class CommonTroublesIT {
         List<String> words = new ArrayList<>(List.of("why"));
         words.addAll(List.of(question));
         String scheme = cluster.equals(secured) ? "https" : "http";
-        words.addAll(List.of(
-                "--url",
-                scheme + "://127.0.0.1:" + cluster.broker(1).httpPort(),
-                "--command-config",
-                trust.toString()));
+        words.addAll(
+                List.of("--url", scheme + "://127.0.0.1:" + cluster.broker(1).httpPort()));
+        if (cluster.equals(secured)) { // the other one does not know that user
+            words.addAll(List.of("--command-config", trust.toString()));
+        }
         return CommandRun.of(words.toArray(String[]::new));
     }
 
