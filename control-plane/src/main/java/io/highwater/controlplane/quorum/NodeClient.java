@@ -30,7 +30,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends requests to other nodes and returns their responses, with one thread, and one connection to each node. Does not
+ * Sends requests to other nodes and returns their responses, with one thread, and one connection to each address. Does not
  * retry: if a node cannot be reached, the request fails at once. The thread starts with the first request. If it fails,
  * the control plane fails, too, because this node could not reach any controller.
  */
@@ -63,8 +63,8 @@ public final class NodeClient implements AutoCloseable {
     /** Requests that wait for a connection, by node. Owned by the thread. */
     private final Map<Node, Deque<Outgoing>> unsent = new HashMap<>();
 
-    /** By the id of the node, as in the network client. Owned by the thread. */
-    private final Map<Integer, NodeLink> links = new HashMap<>();
+    /** Owned by the thread. */
+    private final Map<Node, NodeLink> links = new HashMap<>();
 
     /** Owned by the thread. */
     private long firstCheckAtMs;
@@ -139,7 +139,8 @@ public final class NodeClient implements AutoCloseable {
 
     private void sendAndReceive() {
         for (Outgoing outgoing = handedIn.poll(); outgoing != null; outgoing = handedIn.poll()) {
-            unsent.computeIfAbsent(outgoing.node, node -> new ArrayDeque<>()).add(outgoing);
+            unsent.computeIfAbsent(new Address(outgoing.node), node -> new ArrayDeque<>())
+                    .add(outgoing);
         }
         long nowMs = SteadyTime.INSTANCE.milliseconds();
         long waitMs = sendReady(nowMs);
@@ -169,7 +170,7 @@ public final class NodeClient implements AutoCloseable {
     }
 
     private NodeLink link(Node node) {
-        return links.computeIfAbsent(node.id(), id -> newLink.get());
+        return links.computeIfAbsent(node, address -> newLink.get());
     }
 
     private void failUnreachable() {
@@ -233,6 +234,24 @@ public final class NodeClient implements AutoCloseable {
             thread.join();
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    /**
+     * The network client has one connection for each {@code idString}. If two addresses of a node shared it, the one that
+     * leads nowhere would seem to answer, and the other to fail.
+     */
+    private static final class Address extends Node {
+        private final String name;
+
+        Address(Node node) {
+            super(node.id(), node.host(), node.port());
+            name = node.id() + "@" + node.host() + ":" + node.port();
+        }
+
+        @Override
+        public String idString() {
+            return name;
         }
     }
 

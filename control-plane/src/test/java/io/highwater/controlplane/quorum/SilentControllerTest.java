@@ -124,8 +124,30 @@ class SilentControllerTest {
         }
     }
 
+    @Test
+    void aConnectionDoesNotAnswerForAnotherAddressOfItsNode() throws IOException {
+        try (NodeClient client = clients.client("test", Requests.TIMED, 1, HOUR_MS)) {
+            CompletableFuture<AbstractResponse> first = send(client);
+            try (Socket socket = acceptAndGreet()) {
+                answer(socket, read(socket, ApiKeys.BROKER_HEARTBEAT));
+                TestNode.await(first);
+
+                CompletableFuture<AbstractResponse> elsewhere = send(client, 1);
+                assertThatThrownBy(() -> TestNode.await(elsewhere)).isInstanceOf(DisconnectException.class);
+
+                CompletableFuture<AbstractResponse> again = send(client);
+                answer(socket, read(socket, ApiKeys.BROKER_HEARTBEAT));
+                assertThat(TestNode.await(again).apiKey()).isEqualTo(ApiKeys.BROKER_HEARTBEAT);
+            }
+        }
+    }
+
     private CompletableFuture<AbstractResponse> send(NodeClient client) {
-        Node controller = new Node(2, server.getInetAddress().getHostAddress(), server.getLocalPort());
+        return send(client, server.getLocalPort());
+    }
+
+    private CompletableFuture<AbstractResponse> send(NodeClient client, int port) {
+        Node controller = new Node(2, server.getInetAddress().getHostAddress(), port);
         return client.send(controller, MessageRequest.of(new BrokerHeartbeatRequestData()))
                 .toCompletableFuture();
     }
