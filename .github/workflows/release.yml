@@ -73,7 +73,7 @@ jobs:
           GH_TOKEN: ${{ github.token }}
         run: |
           gh release view "$GITHUB_REF_NAME" > /dev/null ||
-            gh release create "$GITHUB_REF_NAME" --draft --verify-tag --notes 'See docs/operate/upgrading.md.'
+            gh release create "$GITHUB_REF_NAME" --draft --verify-tag --notes 'See CHANGELOG.md.'
           gh release upload "$GITHUB_REF_NAME" --clobber target/release/highwater* target/release/SHA256SUMS*
           # Neither a release candidate nor a patch of an older release becomes the latest.
           tags=$(gh release list --exclude-drafts --exclude-pre-releases --limit 1000 --json tagName --jq '.[].tagName')
