@@ -14,18 +14,6 @@
 
   <!-- Only the harness, Kafka Streams, and libraries that the broker has too. -->
   <dependencies>
-    <!-- For the planner, which is timed in a process of its own. -->
-    <dependency>
-      <groupId>io.highwater</groupId>
-      <artifactId>broker-server</artifactId>
-      <scope>provided</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-clients</artifactId>

@@ -22,7 +22,7 @@ record BackupSection(double length, double size) {
     private static final int FEW_PARTITIONS = 10;
 
     Section section() {
-        int many = new LargeSections(size).scaled(5000);
+        int many = new LargeSection(size).scaled(5000);
         Scenario latency = new Scenario(
                 "latency",
                 "default rate, 1,000 records/s",
@@ -49,7 +49,7 @@ record BackupSection(double length, double size) {
     private Scenario speed(String name, int gib, int partitions, int rounds) {
         return new Scenario(
                 name,
-                title(gib) + (partitions == FEW_PARTITIONS ? "" : ", " + LargeSections.title(partitions)),
+                title(gib) + (partitions == FEW_PARTITIONS ? "" : ", " + LargeSection.title(partitions)),
                 new Alternation(0, 0, 1, 0),
                 cluster -> new BackupSpeedLoad(cluster, bytes(gib), partitions, rounds(rounds)));
     }

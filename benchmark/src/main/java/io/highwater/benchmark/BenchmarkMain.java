@@ -1,18 +1,14 @@
 package io.highwater.benchmark;
 
 import io.highwater.benchmark.load.LibrdkafkaClient;
-import io.highwater.benchmark.load.ScrubLoad;
 import io.highwater.benchmark.measure.ProcFiles;
 import io.highwater.benchmark.network.IsolatedRun;
 import io.highwater.benchmark.network.OutageResults;
-import io.highwater.benchmark.network.Results;
-import io.highwater.benchmark.nodes.ClusterPlan;
 import io.highwater.benchmark.nodes.Product;
 import io.highwater.benchmark.nodes.Workspace;
 import io.highwater.benchmark.report.FigureRow;
 import io.highwater.benchmark.report.FigureTable;
 import io.highwater.benchmark.report.PerformancePage;
-import io.highwater.harness.S3Process;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -53,8 +49,7 @@ public final class BenchmarkMain {
                 options.sections()
                         .forEach(section -> section.scenarios()
                                 .forEach(scenario -> System.out.println(section.name() + "/" + scenario.name())));
-                options.wholeSections().forEach(System.out::println);
-                options.network().faults().forEach(fault -> System.out.println(NetworkOptions.scenario(fault)));
+                System.out.println(TestKitSection.NAME);
                 options.outages().rows().forEach(row -> System.out.println(OutagesSection.scenario(row)));
                 return;
             }
@@ -79,21 +74,12 @@ public final class BenchmarkMain {
         Path target = home.resolve("benchmark/target");
         Path place = Workspace.place(options.data(), target);
         Path disk = options.data() == null ? target : place;
-        NetworkOptions network = options.network();
-        Optional<String> obstacle = IsolatedRun.obstacle(
-                System.getProperty("user.name"), System.getenv().getOrDefault("PATH", ""));
-        boolean isDistanceChosen = options.wholeSections().contains(DistanceSection.NAME);
-        if (network.isChosen() || isDistanceChosen) {
-            require(isDistanceChosen ? DistanceSection.NAME : NetworkSection.NAME, obstacle);
-        }
-        boolean areZonesChosen = options.wholeSections().contains(ZonesSection.NAME);
-        if (areZonesChosen) {
-            require(ZonesSection.NAME, obstacle);
-            require(ZonesSection.NAME, LibrdkafkaClient.obstacle());
-        }
         boolean areOutagesChosen = !options.outages().rows().isEmpty();
         if (areOutagesChosen) {
-            require(OutagesSection.NAME, obstacle);
+            require(
+                    OutagesSection.NAME,
+                    IsolatedRun.obstacle(
+                            System.getProperty("user.name"), System.getenv().getOrDefault("PATH", "")));
             require(OutagesSection.NAME, LibrdkafkaClient.obstacle());
         }
         if (options.whyPrintOnly() != null) {
@@ -110,10 +96,6 @@ public final class BenchmarkMain {
         System.setProperty("benchmark.logs", logs.toString()); // for logback.xml
         progress.print("logs in " + logs);
         for (Section section : options.sections()) {
-            if (options.sections().size() > 1 && section.store() == ClusterPlan.Store.S3 && !S3Process.isInstalled()) {
-                progress.print(section.name() + ": left out, because SeaweedFS's program weed is not on the PATH");
-                continue;
-            }
             if (section.needsRoot() && !System.getProperty("user.name").equals("root")) {
                 progress.print(section.name() + ": left out, because only root can mount a file system");
                 continue;
@@ -124,42 +106,22 @@ public final class BenchmarkMain {
                 continue;
             }
             require(section.name(), lack);
-            boolean isScrub = section.name().equals(Sections.SCRUB);
-            Product theirs = isScrub ? ScrubLoad.withoutScrub(highwater) : baseline;
+            Product theirs = baseline;
             if (section.name().equals(BusyDiskSections.SLOW_SYNCS) && against == null) {
                 theirs = BusyDiskSections.withoutWriteBack(highwater);
             }
-            Product ours = isScrub ? ScrubLoad.alwaysScrubbing(highwater) : highwater;
-            SectionRunner runner = runner(section.name(), section.needsDisk() ? disk : place, logs, theirs, ours);
+            SectionRunner runner = runner(section.name(), section.needsDisk() ? disk : place, logs, theirs, highwater);
             attempt(
                     section.name(),
                     options.command(section),
                     runner.workspace().fileSystem(),
                     runner,
-                    () -> network.withBaseline() == network.withHighwater()
+                    () -> options.withBaseline() == options.withHighwater()
                             ? runner.run(section)
-                            : runner.runOne(section, network.withBaseline()));
+                            : runner.runOne(section, options.withBaseline()));
         }
         double length = options.factors().length();
-        if (isDistanceChosen) {
-            var runner = new SectionRunner(workspace(target, logs), baseline, highwater, options.port(), progress);
-            attempt(
-                    DistanceSection.NAME,
-                    options.command(DistanceSection.NAME),
-                    ISOLATED_FILE_SYSTEM,
-                    runner,
-                    () -> new DistanceSection(length, logs.toAbsolutePath(), runner).run());
-        }
-        if (areZonesChosen) {
-            var runner = new SectionRunner(workspace(target, logs), baseline, highwater, options.port(), progress);
-            attempt(
-                    ZonesSection.NAME,
-                    options.command(ZonesSection.NAME),
-                    ISOLATED_FILE_SYSTEM,
-                    runner,
-                    () -> new ZonesSection(length, logs.toAbsolutePath(), runner).run());
-        }
-        if (options.wholeSections().contains(TestKitSection.NAME)) {
+        if (options.withTestKit()) {
             var section = new TestKitSection(length, home.resolve("benchmark/testkit"), logs, progress);
             Workspace temporary = workspace(Path.of(System.getProperty("java.io.tmpdir")), logs);
             attempt(
@@ -169,9 +131,6 @@ public final class BenchmarkMain {
                     new SectionRunner(temporary, baseline, highwater, options.port(), progress),
                     section::run);
         }
-        if (network.isChosen()) {
-            failed.addAll(measureAndReportNetwork(baseline, highwater, logs.toAbsolutePath()));
-        }
         if (areOutagesChosen) {
             failed.addAll(measureAndReportOutages(baseline, highwater, logs.toAbsolutePath()));
         }
@@ -179,7 +138,7 @@ public final class BenchmarkMain {
             progress.print("FAILED: " + String.join(" ", failed) + "; the logs are in " + logs);
             return false;
         }
-        if (areOutagesChosen || (network.isChosen() && !network.isWhole())) {
+        if (areOutagesChosen) {
             progress.print("done; the logs of the faults stay in " + logs);
             return true;
         }
@@ -253,32 +212,15 @@ public final class BenchmarkMain {
         }
     }
 
-    /** Returns the names of the faults that failed. */
-    private List<String> measureAndReportNetwork(Product baseline, Product highwater, Path logs) throws Exception {
-        NetworkOptions network = options.network();
-        Results results = new Results(Objects.requireNonNullElse(network.results(), logs.resolve("network.tsv")));
-        List<String> failedFaults =
-                new NetworkSection(network, results, options.port(), logs, progress).run(baseline, highwater);
-        List<String> products = List.of(baseline.name(), highwater.name());
-        String command = "bin/benchmark " + (options.against() == null ? "" : "--against DIR ") + NetworkSection.NAME;
-        String tables = results.markdown(products, command, machine(ISOLATED_FILE_SYSTEM));
-        System.out.println("\n" + tables);
-        if (network.isWhole() && results.missing(products) > 0) {
-            progress.print(results.missing(products) + " results are missing");
-        }
-        return failedFaults;
-    }
-
     /** Returns the names of the rows of which a run failed. */
     private List<String> measureAndReportOutages(Product baseline, Product highwater, Path logs) throws Exception {
-        NetworkOptions network = options.network();
-        var results = new OutageResults(Objects.requireNonNullElse(network.results(), logs.resolve("outages.tsv")));
+        var results = new OutageResults(Objects.requireNonNullElse(options.results(), logs.resolve("outages.tsv")));
         var section = new OutagesSection(options.outages(), results, options.port(), logs, progress);
         List<String> failedRows = new ArrayList<>();
-        if (network.withBaseline()) {
+        if (options.withBaseline()) {
             failedRows.addAll(section.run(baseline));
         }
-        if (network.withHighwater()) {
+        if (options.withHighwater()) {
             failedRows.addAll(section.run(highwater));
         }
         System.out.println("\n" + results.markdown(List.of(baseline.name(), highwater.name())) + "\n`"

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The command line, which {@code bin/benchmark --help} explains.
  *
- * @param wholeSections those that have no scenarios to choose from
+ * @param results the file that keeps the results of the outages
  * @param settings more for the nodes of this checkout, each as NAME=VALUE
  * @param profiles the directory for flight recordings of the nodes
  * @param whyPrintOnly why the figures are not written to the documents; null if they are
@@ -26,8 +26,10 @@ import org.jspecify.annotations.Nullable;
 record BenchmarkOptions(
         Sections factors,
         List<Section> sections,
-        List<String> wholeSections,
-        NetworkOptions network,
+        boolean withTestKit,
+        boolean withBaseline,
+        boolean withHighwater,
+        @Nullable Path results,
         OutagesSection.Choice outages,
         @Nullable Path against,
         @Nullable Path data,
@@ -36,8 +38,6 @@ record BenchmarkOptions(
         int port,
         boolean list,
         @Nullable String whyPrintOnly) {
-    private static final List<String> WHOLE_SECTIONS =
-            List.of(DistanceSection.NAME, ZonesSection.NAME, TestKitSection.NAME);
 
     /** With these, the brokers or the producers do not have their usual settings. */
     private static final List<String> TUNING = List.of(
@@ -61,9 +61,8 @@ record BenchmarkOptions(
     /** Throws {@link IllegalArgumentException} with a message for the user. */
     static BenchmarkOptions parse(Map<String, String> environment, String... words) {
         OptionParser parser = new OptionParser(false);
-        Stream.of("against", "data", "length", "size", "port", "set", "profile")
+        Stream.of("against", "data", "length", "size", "port", "set", "profile", "product", "results")
                 .forEach(name -> parser.accepts(name).withRequiredArg());
-        NetworkOptions.OPTIONS.forEach(name -> parser.accepts(name).withRequiredArg());
         parser.accepts("print");
         parser.accepts("list");
         OpenClients.producerSettings(environment); // fails before any node starts
@@ -84,6 +83,10 @@ record BenchmarkOptions(
             }
             List<Section> sections = choose(factors.all(), names);
             checkOneProduct(given, names, sections);
+            OutagesSection.Choice outages = OutagesSection.Choice.of(names, factors.length());
+            if (given.has("results") && outages.rows().isEmpty()) {
+                throw new IllegalArgumentException("--results is only for the section " + OutagesSection.NAME);
+            }
             Optional<String> tuning = tuning(given, environment);
             if (given.has("results") && tuning.isPresent()) {
                 throw new IllegalArgumentException(
@@ -92,9 +95,11 @@ record BenchmarkOptions(
             return new BenchmarkOptions(
                     factors,
                     sections,
-                    WHOLE_SECTIONS.stream().filter(names::contains).toList(),
-                    NetworkOptions.parse(given, names),
-                    OutagesSection.Choice.of(names, factors.length()),
+                    names.contains(TestKitSection.NAME),
+                    !"highwater".equals(given.valueOf("product")),
+                    !"kafka".equals(given.valueOf("product")),
+                    path(given, "results"),
+                    outages,
                     against,
                     path(given, "data"),
                     settings(given),
@@ -131,9 +136,8 @@ record BenchmarkOptions(
     }
 
     private static List<Section> choose(List<Section> all, List<String> names) {
-        List<String> known = new ArrayList<>(NetworkOptions.names());
-        known.addAll(OutagesSection.names());
-        known.addAll(WHOLE_SECTIONS);
+        List<String> known = new ArrayList<>(OutagesSection.names());
+        known.add(TestKitSection.NAME);
         List<Section> chosen = new ArrayList<>();
         for (Section section : all) {
             known.add(section.name());
@@ -141,8 +145,7 @@ record BenchmarkOptions(
             for (Section.Scenario scenario : section.scenarios()) {
                 String name = section.name() + "/" + scenario.name();
                 known.add(name);
-                boolean isUsual = names.isEmpty() && !section.name().equals(DiskSections.OVERLOAD);
-                if (isUsual || names.contains(section.name()) || names.contains(name)) {
+                if (names.isEmpty() || names.contains(section.name()) || names.contains(name)) {
                     scenarios.add(scenario);
                 }
             }
@@ -186,11 +189,17 @@ record BenchmarkOptions(
 
     /** The sections that start their nodes in other ways know nothing of these options. */
     private static void checkOneProduct(OptionSet given, List<String> names, List<Section> sections) {
+        if (given.has("product")
+                && !List.of("kafka", "highwater")
+                        .contains(given.valueOf("product").toString())) {
+            throw new IllegalArgumentException(
+                    "--product takes kafka or highwater, not '" + given.valueOf("product") + "'");
+        }
         for (String option : List.of("product", "set", "profile")) {
             for (String name : names) {
-                boolean isNetwork = NetworkOptions.names().contains(name)
-                        || OutagesSection.names().contains(name);
-                if (given.has(option) && (WHOLE_SECTIONS.contains(name) || (isNetwork && !option.equals("product")))) {
+                boolean isOutage = OutagesSection.names().contains(name);
+                if (given.has(option)
+                        && (name.equals(TestKitSection.NAME) || (isOutage && !option.equals("product")))) {
                     throw new IllegalArgumentException(name + " does not take --" + option);
                 }
             }

@@ -30,7 +30,7 @@ record BusyDiskSections(double length, double size) {
     private static final int SYNC_MS = 40;
 
     List<Section> all() {
-        String partitions = LargeSections.title(BulkWriteLoad.PARTITIONS);
+        String partitions = LargeSection.title(BulkWriteLoad.PARTITIONS);
         double history = 10 * MEMORY_MIB * size;
         double shorter = Math.min(1, length);
         return List.of(

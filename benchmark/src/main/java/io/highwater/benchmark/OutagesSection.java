@@ -3,7 +3,6 @@ package io.highwater.benchmark;
 import io.highwater.benchmark.network.IsolatedRun;
 import io.highwater.benchmark.network.Outage;
 import io.highwater.benchmark.network.OutageResults;
-import io.highwater.benchmark.nodes.Layout;
 import io.highwater.benchmark.nodes.Product;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -93,7 +92,7 @@ record OutagesSection(Choice choice, OutageResults results, int firstPort, Path 
 
     private int measure(Product product, List<Trial> trials, Path own, List<String> failed) throws Exception {
         progress.print(NAME + ": starting " + own.getFileName() + ", for " + trials.size() + " of the runs");
-        return new IsolatedRun(product, product, Layout.COMBINED, firstPort, own)
+        return new IsolatedRun(product, firstPort, own)
                 .outages(
                         trials.stream().map(Trial::row).toList(),
                         (index, figures) -> {

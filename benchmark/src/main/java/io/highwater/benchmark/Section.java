@@ -1,6 +1,5 @@
 package io.highwater.benchmark;
 
-import io.highwater.benchmark.load.AddBrokerLoad;
 import io.highwater.benchmark.load.BeyondMemoryLoad;
 import io.highwater.benchmark.load.LibrdkafkaClient;
 import io.highwater.benchmark.load.MeasuredLoad;
@@ -30,49 +29,31 @@ record Section(String name, int nodes, boolean tls, boolean freshNodes, List<Sce
 
     /** Whether its data must not be in a memory file system. */
     boolean needsDisk() {
-        return DiskSections.NAMES.contains(name)
+        return name.equals(DiskSection.NAME)
                 || LightSections.NAMES.contains(name)
                 || needsRoot()
                 || name.equals(BusyDiskSections.BEYOND_MEMORY)
                 || name.equals(BusyDiskSections.BUSY_DISK)
                 || name.equals(ApplicationsSection.NAME)
                 || name.equals(ExactlyOnceSections.DISK)
-                || name.equals(Sections.COLD_DISK)
-                || name.equals(Sections.VERIFY)
-                || name.equals(Sections.SCRUB)
-                || store() != ClusterPlan.Store.NONE;
+                || name.equals(BackupSection.NAME);
     }
 
     Map<String, Object> nodeSettings() {
         return switch (name) {
             // Without the first, Kafka never looks at flush.ms. Without the second, it would flush every topic.
-            case DiskSections.ONE_REPLICA, DiskSections.THREE_REPLICAS ->
+            case DiskSection.NAME ->
                 Map.of("log.flush.scheduler.interval.ms", 200, "log.flush.interval.ms", Long.MAX_VALUE);
-            case DiskSections.OVERLOAD -> Map.of("log.retention.check.interval.ms", 1_000);
             case BusyDiskSections.BEYOND_MEMORY -> BeyondMemoryLoad.NODE_SETTINGS;
-            case Sections.ADD_BROKER -> AddBrokerLoad.nodeSettings();
-            case Sections.START, Sections.WAITS -> StartLoad.NODE_SETTINGS;
+            case Sections.START -> StartLoad.NODE_SETTINGS;
             case LibrdkafkaSection.NAME -> LibrdkafkaClient.NODE_SETTINGS;
-            case FleetSection.NAME -> FleetSection.NODE_SETTINGS;
             default -> Map.of();
         };
     }
 
-    ClusterPlan.Listeners listeners() {
-        if (name.equals(FleetSection.NAME)) {
-            return ClusterPlan.Listeners.FLEET;
-        }
-        return tls ? ClusterPlan.Listeners.TLS : ClusterPlan.Listeners.PLAIN;
-    }
-
-    boolean hasEqualHeaps() {
-        return name.equals(FleetSection.NAME);
-    }
-
     ClusterPlan.Disks disks() {
         return switch (name) {
-            case Sections.HUNG_DISK, DiskSections.QUIET -> ClusterPlan.Disks.OWN;
-            case DiskSections.SLOW -> ClusterPlan.Disks.ONE_SLOW;
+            case Sections.HUNG_DISK -> ClusterPlan.Disks.OWN;
             case ExactlyOnceSections.VOLUME -> ClusterPlan.Disks.VOLUMES;
             case BusyDiskSections.SLOW_SYNCS -> ClusterPlan.Disks.SLOW_SYNCS;
             case BusyDiskSections.BEYOND_MEMORY, BusyDiskSections.BUSY_DISK ->
@@ -109,24 +90,7 @@ record Section(String name, int nodes, boolean tls, boolean freshNodes, List<Sce
     }
 
     boolean hasNoBaseline() {
-        return List.of(
-                        LargeSections.CAPACITY,
-                        Sections.VERIFY,
-                        Sections.PLAN,
-                        Sections.SEARCH,
-                        TieringSection.S3,
-                        DiskSections.OVERLOAD,
-                        BackupSection.NAME)
-                .contains(name);
-    }
-
-    ClusterPlan.Store store() {
-        return switch (name) {
-            case TieringSection.NAME -> ClusterPlan.Store.DIRECTORY;
-            case TieringSection.S3 -> ClusterPlan.Store.S3;
-            case BackupSection.NAME -> ClusterPlan.Store.BACKUPS;
-            default -> ClusterPlan.Store.NONE;
-        };
+        return name.equals(BackupSection.NAME);
     }
 
     Section with(List<Scenario> chosen) {

@@ -109,11 +109,11 @@ record SectionRunner(Workspace workspace, Product baseline, Product highwater, i
     private MeasuredCluster cluster(Product product, Section section, int port) throws IOException {
         return new MeasuredCluster(
                 workspace,
-                section.hasEqualHeaps() ? product.withKafkasHeap() : product,
+                product,
                 new ClusterPlan(
                         section.nodes(),
-                        section.listeners(),
-                        section.store(),
+                        section.tls(),
+                        section.name().equals(BackupSection.NAME),
                         port,
                         section.nodeSettings(),
                         section.disks(),

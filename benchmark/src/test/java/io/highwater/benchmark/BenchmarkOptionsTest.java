@@ -3,8 +3,6 @@ package io.highwater.benchmark;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.highwater.benchmark.network.NetworkFault;
-import io.highwater.benchmark.nodes.Layout;
 import io.highwater.benchmark.report.Headlines;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,17 +21,20 @@ class BenchmarkOptionsTest {
 
         assertThat(options.whyPrintOnly()).isNull();
         List<String> all = options.factors().all().stream().map(Section::name).toList();
-        assertThat(all).filteredOn(name -> !names.contains(name)).containsExactly("overload");
+        assertThat(names).isEqualTo(all);
+        String pages = Files.readString(Path.of("../docs/concepts/performance.md"))
+                + Files.readString(Path.of("../docs/reference/figures.md"));
+        assertThat(all).allMatch(name -> pages.contains("<!--benchmark:" + name + "-->"));
         assertThat(Files.readString(Path.of("../bin/benchmark")).replace("\n#", ""))
                 .contains("Sections: " + String.join(", ", all) + ".");
     }
 
     @Test
-    void theChartStandsForItsSectionsAndTheDistanceIsNotUsual() {
-        BenchmarkOptions both = parse("distance", "chart", "start");
+    void theChartStandsForItsSectionsAndTheTestKitIsNotUsual() {
+        BenchmarkOptions both = parse("testkit", "chart", "start");
 
-        assertThat(parse().wholeSections()).isEmpty();
-        assertThat(both.wholeSections()).containsExactly("distance");
+        assertThat(parse().withTestKit()).isFalse();
+        assertThat(both.withTestKit()).isTrue();
         assertThat(both.sections()).extracting(Section::name).containsExactlyInAnyOrderElementsOf(Headlines.SECTIONS);
     }
 
@@ -46,26 +47,18 @@ class BenchmarkOptionsTest {
     }
 
     @Test
-    void theNetworkRunsOnlyIfItIsNamedAndCanBeSplit() throws IOException {
-        BenchmarkOptions whole = parse("network");
-        NetworkOptions part = parse("--layout", "separate", "--product", "kafka", "network/link", "network/kill")
-                .network();
+    void oneProductCanBeChosen() {
+        BenchmarkOptions kafka = parse("--product", "kafka", "outages");
+        BenchmarkOptions highwater = parse("--product", "highwater", "outages");
 
-        assertThat(parse().network().isChosen()).isFalse();
-        assertThat(whole.sections()).isEmpty();
-        assertThat(whole.whyPrintOnly()).isNull();
-        assertThat(whole.network())
-                .isEqualTo(
-                        new NetworkOptions(NetworkFault.ALL, true, List.of(Layout.values()), true, true, false, null));
-        assertThat(part.faults()).extracting(NetworkFault::name).containsExactly("kill", "link");
-        assertThat(part)
-                .isEqualTo(
-                        new NetworkOptions(part.faults(), false, List.of(Layout.SEPARATE), true, false, false, null));
+        assertThat(List.of(parse().withBaseline(), parse().withHighwater())).containsExactly(true, true);
+        assertThat(List.of(kafka.withBaseline(), kafka.withHighwater())).containsExactly(true, false);
+        assertThat(List.of(highwater.withBaseline(), highwater.withHighwater())).containsExactly(false, true);
     }
 
     @Test
     void figuresOfTunedBrokersAreNotKeptForLaterRuns() {
-        assertThatThrownBy(() -> BenchmarkOptions.parse(Map.of("JAVA_OPTS", "-Xint"), "--results", "file", "network"))
+        assertThatThrownBy(() -> BenchmarkOptions.parse(Map.of("JAVA_OPTS", "-Xint"), "--results", "file", "outages"))
                 .hasMessageContaining("JAVA_OPTS is set");
     }
 
@@ -100,11 +93,11 @@ class BenchmarkOptionsTest {
 
     @Test
     void factorsShowInTheTableAndPathsDoNot() {
-        BenchmarkOptions options = parse("--size", "2", "--data", "/mnt/disk", "growth");
-        Section growth = options.sections().get(0);
+        BenchmarkOptions options = parse("--size", "2", "--data", "/mnt/disk", "large-cluster");
+        Section large = options.sections().get(0);
 
-        assertThat(options.command(growth)).isEqualTo("bin/benchmark --data DIR --size 2.0 growth");
-        assertThat(growth.scenarios().get(0).title()).isEqualTo("100,000 groups");
+        assertThat(options.command(large)).isEqualTo("bin/benchmark --data DIR --size 2.0 large-cluster");
+        assertThat(large.scenarios().get(0).title()).isEqualTo("20,000 partitions");
     }
 
     @ParameterizedTest
@@ -116,17 +109,12 @@ class BenchmarkOptionsTest {
         "--size 1 --size 2, multiple arguments",
         "--fast, fast is not a recognized option",
         "tls/groups, no section or scenario",
-        "network/fire, no section or scenario",
-        "--layout mixed network, --layout takes combined or separate",
-        "--product other network, --product takes kafka or highwater or mixed",
-        "--results file tls, --results is only for the section network",
-        "--results file network outages/stop, one at a time",
-        "--layout separate outages, --layout is only for the section network",
+        "outages/fire, no section or scenario",
+        "--product other tls, --product takes kafka or highwater",
+        "--results file tls, --results is only for the section outages",
         "--set a=1 outages, outages does not take --set",
-        "--product mixed tls, --product mixed is only for the section network",
-        "--product kafka verify, verify runs only on Highwater",
-        "--product kafka distance, distance does not take --product",
-        "--set a=1 network/kill, network/kill does not take --set",
+        "--product kafka backup, backup runs only on Highwater",
+        "--product kafka testkit, testkit does not take --product",
         "--set a tls, --set takes NAME=VALUE",
         "--against src, has no bin/highwater"
     })

@@ -19,6 +19,10 @@ public final class Disk implements AutoCloseable {
     /** Thaws first, because no process that waits for a frozen disk can end. Unmounts lazily: files may be mapped. */
     private static final String GUARD = "trap '' HUP INT TERM; read line; fsfreeze -u \"$0\"; umount -l \"$0\"";
 
+    /** The loop device goes away with the mount, or at once if that fails. */
+    private static final String MOUNT_DIRECTLY =
+            "d=$(losetup -f --show --direct-io=on \"$0.img\") && { mount $d \"$0\"; status=$?; losetup -d $d; exit $status; }";
+
     private final Path path;
 
     /** Unmounts the disk when its input ends, so also if this process is killed. */
@@ -49,28 +53,15 @@ public final class Disk implements AutoCloseable {
         return new Disk(path, MOUNT + " && rmdir \"$0/lost+found\" && sync -f \"$0\"");
     }
 
-    /** Only makes the file of such an ext4, and returns it. */
-    public static Path format(Path path, int gibibytes, String options) throws IOException {
+    private static void format(Path path, int gibibytes, String options) throws IOException {
         Path image = Path.of(Files.createDirectories(path) + ".img");
         Shell.run("truncate -s " + gibibytes + "G \"$0\" && mkfs.ext4 -q " + options + " \"$0\"", image);
-        return image;
-    }
-
-    /** The ext4 in the file {@code PATH.fuse}. Direct I/O passes whole writes on to that file, not single pages. */
-    public static Disk throughFuse(Path path) throws IOException {
-        return new Disk(path, mountDirectly("fuse"));
     }
 
     /** Like {@link #ext4}, but the page cache does not keep its file, so what it reads comes from the real disk. */
     public static Disk uncached(Path path, int gibibytes, String options) throws IOException {
         format(path, gibibytes, options);
-        return new Disk(path, mountDirectly("img"));
-    }
-
-    /** The loop device goes away with the mount, or at once if that fails. */
-    private static String mountDirectly(String extension) {
-        return "d=$(losetup -f --show --direct-io=on \"$0." + extension
-                + "\") && { mount $d \"$0\"; status=$?; losetup -d $d; exit $status; }";
+        return new Disk(path, MOUNT_DIRECTLY);
     }
 
     public Path path() {

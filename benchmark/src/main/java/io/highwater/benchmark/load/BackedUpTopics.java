@@ -20,7 +20,7 @@ final class BackedUpTopics {
         this.cluster = cluster;
         this.partitions = partitions;
         var producer = cluster.clients().producer(Map.of());
-        int perTopic = Math.min(partitions, GrowthLoad.STEP);
+        int perTopic = Math.min(partitions, ManyPartitions.STEP);
         for (int created = 0; created < partitions; created += perTopic) {
             writers.add(
                     new CountingWriter(cluster.createTopic(perTopic, Map.of()), List.of(producer), CountingWriter.KIB));

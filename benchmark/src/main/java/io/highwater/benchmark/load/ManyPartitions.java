@@ -6,33 +6,28 @@ import java.util.List;
 import java.util.Map;
 
 /** Topics of 100 partitions, which one idempotent producer writes. */
-final class ManyPartitions {
+public final class ManyPartitions {
+    /** The partitions of one topic. */
+    public static final int STEP = 100;
+
     private final List<CountingWriter> writers = new ArrayList<>();
 
     /** Creates the topics, and writes a record to each partition. */
     ManyPartitions(MeasuredCluster cluster, int partitions) throws Exception {
         var producer = cluster.clients().producer(Map.of("batch.size", 256, "retry.backoff.ms", 20));
-        for (int created = 0; created < partitions; created += GrowthLoad.STEP) {
-            writers.add(new CountingWriter(cluster.createTopic(GrowthLoad.STEP, Map.of()), List.of(producer), 100));
+        for (int created = 0; created < partitions; created += STEP) {
+            writers.add(new CountingWriter(cluster.createTopic(STEP, Map.of()), List.of(producer), 100));
         }
         writeToEach();
     }
 
     void writeToEach() {
         for (CountingWriter writer : writers) {
-            for (int partition = 0; partition < GrowthLoad.STEP; partition++) {
+            for (int partition = 0; partition < STEP; partition++) {
                 writer.send(partition, () -> {});
             }
         }
         writers.forEach(CountingWriter::flush);
-    }
-
-    /** One topic after the other, evenly over so much time. */
-    void writeToEachWithin(long ms) throws InterruptedException {
-        for (CountingWriter writer : writers) {
-            writer.connect();
-            Thread.sleep(ms / writers.size());
-        }
     }
 
     void verify() throws Exception {

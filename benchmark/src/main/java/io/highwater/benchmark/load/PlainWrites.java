@@ -17,15 +17,12 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.HdrHistogram.Histogram;
 
 /** Writes files without a broker. */
 final class PlainWrites {
     private static final int BATCH_BYTES = 64 << 10;
     private static final long SYNC_EVERY_MS = 200;
-    private static final int FLOOD_BLOCK_BYTES = 1 << 20;
-    private static final int FLOOD_BLOCKS = 256;
 
     private static final int MAX_SYNCS_AT_ONCE = 64;
 
@@ -91,21 +88,6 @@ final class PlainWrites {
                 file.close();
             }
         }
-    }
-
-    /** Overwrites and syncs a file as fast as the disk allows, while that is wanted. Returns the bytes. */
-    static long flood(Path path, BooleanSupplier goesOn) throws IOException {
-        ByteBuffer block = random(FLOOD_BLOCK_BYTES);
-        long bytes = 0;
-        try (FileChannel file = open(path)) {
-            while (goesOn.getAsBoolean()) {
-                for (long i = 0; i < FLOOD_BLOCKS; i++) {
-                    bytes += file.write(block.clear(), i * FLOOD_BLOCK_BYTES);
-                }
-                sync(file);
-            }
-        }
-        return bytes;
     }
 
     private static void appendAndSync(FileChannel file, byte[] bytes) {

@@ -31,11 +31,6 @@ public final class ProcFiles {
         return Long.parseLong(field(pid + "/io", "read_bytes").orElse("0"));
     }
 
-    /** What a process has read so far, from files, their cache and sockets. */
-    public static long readBytes(long pid) throws IOException {
-        return Long.parseLong(field(pid + "/io", "rchar").orElse("0"));
-    }
-
     /** All CPU time of a process so far, with that of its children that have ended. */
     public static double cpuSeconds(long pid) throws IOException {
         String stat = Files.readString(Path.of("/proc/" + pid + "/stat"));

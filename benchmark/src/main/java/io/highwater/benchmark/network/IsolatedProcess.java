@@ -1,6 +1,5 @@
 package io.highwater.benchmark.network;
 
-import io.highwater.benchmark.nodes.Layout;
 import io.highwater.benchmark.nodes.Product;
 import io.highwater.benchmark.nodes.RoutedCluster;
 import java.io.IOException;
@@ -14,7 +13,7 @@ import org.apache.kafka.common.utils.Utils;
  *
  * @param words those of the command line that are for the main class alone
  */
-record IsolatedProcess(RoutedCluster cluster, Product product, Product other, List<String> words) {
+record IsolatedProcess(RoutedCluster cluster, List<String> words) {
     interface Work {
         void run(IsolatedProcess process) throws Exception;
     }
@@ -23,14 +22,11 @@ record IsolatedProcess(RoutedCluster cluster, Product product, Product other, Li
     static void run(String[] words, Work work) {
         new Thread(IsolatedProcess::haltWhenInputCloses).start();
         try {
-            RoutedCluster cluster = new RoutedCluster(
-                    Path.of(words[0]), Path.of(words[1]), Layout.valueOf(words[2]), Integer.parseInt(words[3]));
+            RoutedCluster cluster = new RoutedCluster(Path.of(words[0]), Path.of(words[1]), Integer.parseInt(words[2]));
             try {
-                work.run(new IsolatedProcess(
-                        cluster,
-                        product(words, 4),
-                        product(words, 7),
-                        List.of(words).subList(10, words.length)));
+                cluster.start(new Product(
+                        words[3], words[4].lines().toList(), words[5].lines().toList()));
+                work.run(new IsolatedProcess(cluster, List.of(words).subList(6, words.length)));
             } catch (Exception e) {
                 throw cluster.crash().<Exception>map(IOException::new).orElse(e);
             }
@@ -39,19 +35,6 @@ record IsolatedProcess(RoutedCluster cluster, Product product, Product other, Li
         } finally {
             Runtime.getRuntime().halt(0);
         }
-    }
-
-    /** Each setting is {@code name=value}. */
-    RoutedCluster startCluster(List<String> settings) throws Exception {
-        cluster.start(product, other, settings);
-        return cluster;
-    }
-
-    private static Product product(String[] words, int from) {
-        return new Product(
-                words[from],
-                words[from + 1].lines().toList(),
-                words[from + 2].lines().toList());
     }
 
     private static void haltWhenInputCloses() {

@@ -42,11 +42,11 @@ public final class OutageResults {
         List<String> titles = new ArrayList<>(List.of("Runs with a new leader"));
         Stream.of(Client.values()).forEach(client -> titles.add(client.title));
         StringBuilder text = new StringBuilder("Each cell: " + String.join(" / ", products) + ".\n\n")
-                .append(Results.line("Event", titles))
+                .append(line("Event", titles))
                 .append("|---".repeat(titles.size() + 1) + "|\n");
         for (Outage outage : Outage.ALL) {
             if (products.stream().anyMatch(product -> !runsOf(product, outage).isEmpty())) {
-                text.append(Results.line(outage.title(), cells(products, outage)));
+                text.append(line(outage.title(), cells(products, outage)));
             }
         }
         return text.toString();
@@ -99,5 +99,9 @@ public final class OutageResults {
         }
         runs.computeIfAbsent(new Key(fields[0], outage), key -> new HashMap<>())
                 .put(Integer.parseInt(fields[2]), figures);
+    }
+
+    private static String line(String first, List<String> cells) {
+        return "| " + first + " | " + String.join(" | ", cells) + " |\n";
     }
 }

@@ -1,6 +1,6 @@
 package io.highwater.benchmark.network;
 
-import static io.highwater.benchmark.nodes.Layout.BROKERS;
+import static io.highwater.benchmark.nodes.RoutedCluster.BROKERS;
 
 import io.highwater.benchmark.nodes.MeasuredNode;
 import io.highwater.benchmark.nodes.OpenClients;
@@ -76,8 +76,7 @@ final class OutageTrial {
     private int strike() throws Exception {
         return switch (outage.kind()) {
             case CUT -> {
-                cluster.router()
-                        .filter(Packets.between(List.of(leader), BROKERS).matches(), "drop");
+                cluster.router().cutOff(leader, BROKERS);
                 TimeUnit.SECONDS.sleep(outage.seconds());
                 cluster.router().heal();
                 yield 3;

@@ -1,6 +1,5 @@
 package io.highwater.benchmark.nodes;
 
-import io.highwater.harness.S3Process;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -23,33 +22,19 @@ import org.apache.kafka.common.Uuid;
  */
 public record ClusterPlan(
         int nodes,
-        Listeners listeners,
-        Store store,
+        boolean tls,
+        boolean hasBackupStore,
         int firstPort,
         Map<String, Object> more,
         Disks disks,
         int controllers,
         int memoryMiB) {
-    public ClusterPlan(
-            int nodes, Listeners listeners, Store store, int firstPort, Map<String, Object> more, Disks disks) {
-        this(nodes, listeners, store, firstPort, more, disks, nodes, 0);
-    }
-
-    /** How clients reach the nodes. */
-    public enum Listeners {
-        PLAIN,
-        TLS,
-        /** Plain, and through {@link FleetListeners}. */
-        FLEET
-    }
 
     /** Where the nodes' logs are. */
     public enum Disks {
         SHARED,
         /** Each has a {@link LoopDisk}. */
         OWN,
-        /** Only the last one has, and it can be slowed down. */
-        ONE_SLOW,
         /** Shared, with {@link SlowSyncs}. */
         SLOW_SYNCS,
         /** Each has a {@link LoopDisk} that takes {@link DiskLimits}, with {@link SlowSyncs}. */
@@ -64,25 +49,16 @@ public record ClusterPlan(
         }
     }
 
-    /** Where tiered segments or backups go. */
-    public enum Store {
-        NONE,
-        DIRECTORY,
-        S3,
-        /** A directory for backups, and no tiering. */
-        BACKUPS
-    }
-
-    /** The ports that a cluster of four nodes takes. */
-    public static final int PORTS = 12;
+    /** The ports that a cluster of three nodes takes. */
+    public static final int PORTS = 9;
 
     static final String HOST = "127.0.0.1";
 
     /** For clients, the controller, and HTTP. */
     private static final int PORTS_PER_NODE = 3;
 
-    /** Of the key and the user that are made for one run. */
-    static final String PASSWORD = Uuid.randomUuid().toString();
+    /** Of the key that is made for one run. */
+    private static final String PASSWORD = Uuid.randomUuid().toString();
 
     int port(int id) {
         return firstPort + PORTS_PER_NODE * (id - 1);
@@ -93,16 +69,9 @@ public record ClusterPlan(
         return memoryMiB * 3 / 8;
     }
 
-    boolean needsKey() {
-        return listeners != Listeners.PLAIN;
-    }
-
     /** Otherwise the load could go to a broker that is not ours. */
     void checkPortsAreFree() throws IOException {
-        int end = port(nodes + 1)
-                + (store == Store.S3 ? S3Process.PORTS : 0)
-                + (listeners == Listeners.FLEET ? FleetListeners.PORTS : 0);
-        for (int port = firstPort; port < end; port++) {
+        for (int port = firstPort; port < port(nodes + 1); port++) {
             try (ServerSocket socket = new ServerSocket()) {
                 socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
             } catch (IOException e) {
@@ -140,34 +109,23 @@ public record ClusterPlan(
         settings.put("controller.listener.names", "CONTROLLER");
         settings.put("inter.broker.listener.name", "CLIENTS");
         settings.put("listeners", "CLIENTS://" + HOST + ":" + port(id) + controllerListener);
-        settings.put(
-                "listener.security.protocol.map",
-                "CONTROLLER:PLAINTEXT,CLIENTS:" + (listeners == Listeners.TLS ? "SSL" : "PLAINTEXT"));
+        settings.put("listener.security.protocol.map", "CONTROLLER:PLAINTEXT,CLIENTS:" + (tls ? "SSL" : "PLAINTEXT"));
         settings.put("highwater.http.port", port(id) + 2);
         settings.put("default.replication.factor", nodes);
         settings.put("offsets.topic.replication.factor", nodes);
         settings.put("transaction.state.log.replication.factor", nodes);
         settings.put("min.insync.replicas", controllers / 2 + 1);
         settings.put("transaction.state.log.min.isr", nodes / 2 + 1);
-        settings.put("share.coordinator.state.topic.replication.factor", nodes);
-        settings.put("share.coordinator.state.topic.min.isr", nodes / 2 + 1);
         // Deleted topics free their space at once, not after a minute.
         settings.put("log.segment.delete.delay.ms", 100);
         settings.put("log.initial.task.delay.ms", 100);
         settings.putAll(more);
-        if (listeners == Listeners.FLEET) {
-            new FleetListeners(this, keyStore).addTo(settings);
-        }
-        if (needsKey()) {
+        if (tls) {
             settings.putAll(keys("keystore", keyStore));
             settings.putAll(keys("truststore", keyStore));
         }
-        if (store == Store.BACKUPS) {
+        if (hasBackupStore) {
             settings.put("highwater.backup.store", "file:" + storeDirectory);
-        } else if (store != Store.NONE) {
-            settings.putAll(tiering());
-            settings.putAll(
-                    store == Store.S3 ? s3().settings() : Map.of("rsm.config.address", "file:" + storeDirectory));
         }
         Properties properties = new Properties();
         settings.forEach((name, value) -> properties.setProperty(name, value.toString()));
@@ -177,39 +135,17 @@ public record ClusterPlan(
     Map<String, Object> clientSettings(Path keyStore) {
         Map<String, Object> settings = new HashMap<>();
         settings.put("bootstrap.servers", firstNodes(nodes, node -> HOST + ":" + port(node)));
-        if (listeners == Listeners.TLS) {
+        if (tls) {
             settings.putAll(tlsClientSettings(keyStore));
         }
         return settings;
     }
 
-    static Map<String, Object> tlsClientSettings(Path keyStore) {
+    private static Map<String, Object> tlsClientSettings(Path keyStore) {
         Map<String, Object> settings = new HashMap<>(keys("truststore", keyStore));
         settings.put("security.protocol", "SSL");
         settings.put("ssl.cipher.suites", "TLS_AES_256_GCM_SHA384");
         return settings;
-    }
-
-    /** On the ports behind those of the nodes, so there is no room for a second cluster. */
-    S3Server s3() {
-        return new S3Server(port(nodes + 1));
-    }
-
-    /** Highwater's store, which Kafka loads as a plug-in. Segments move to it at once. */
-    private Map<String, Object> tiering() {
-        return Map.of(
-                "remote.log.storage.system.enable",
-                true,
-                "remote.log.storage.manager.class.name",
-                "io.highwater.tiering.store.BuiltInStorage",
-                "remote.log.metadata.manager.listener.name",
-                "CLIENTS",
-                "rlmm.config.remote.log.metadata.topic.replication.factor",
-                nodes,
-                "remote.log.manager.task.interval.ms",
-                200,
-                "log.retention.check.interval.ms",
-                200);
     }
 
     private static Map<String, String> keys(String kind, Path file) {

@@ -29,7 +29,6 @@ public final class MeasuredCluster implements AutoCloseable {
     private final Path directory;
     private final Path keyStore;
     private final OpenClients clients;
-    private final S3Server s3;
     private final List<MeasuredNode> nodes = new ArrayList<>();
     private final Map<Integer, LoopDisk> disks = new HashMap<>();
     private final Map<Integer, ControlGroup> groups = new HashMap<>();
@@ -43,19 +42,13 @@ public final class MeasuredCluster implements AutoCloseable {
         directory = workspace.newDirectory();
         keyStore = directory.resolve("key.p12");
         clients = new OpenClients(plan.clientSettings(keyStore));
-        s3 = plan.s3();
     }
 
     /** Formats and starts the nodes. The names of their logs begin with the label. */
     public void start(String label) throws Exception {
         plan.checkPortsAreFree();
-        if (plan.needsKey()) {
+        if (plan.tls()) {
             workspace.run(plan.keyCommand(keyStore), workspace.log("keytool"));
-        }
-        if (plan.store() == ClusterPlan.Store.DIRECTORY) {
-            Files.createDirectory(store());
-        } else if (plan.store() == ClusterPlan.Store.S3) {
-            s3.start(workspace, store());
         }
         List<String> slowSyncs = plan.disks().haveSlowSyncs() ? slowSyncs().build(workspace) : List.of();
         for (int id = 1; id <= plan.nodes(); id++) {
@@ -63,9 +56,8 @@ public final class MeasuredCluster implements AutoCloseable {
             limits.addAll(slowSyncs);
             Path log = workspace.log(label + "-" + name().replace(' ', '-') + "-node-" + id);
             Path data = directory.resolve("node-" + id);
-            boolean canBeSlow = plan.disks() == ClusterPlan.Disks.ONE_SLOW && id == size();
-            if (canBeSlow || plan.disks() == ClusterPlan.Disks.OWN) {
-                disks.put(id, LoopDisk.mount(workspace, data, canBeSlow));
+            if (plan.disks() == ClusterPlan.Disks.OWN) {
+                disks.put(id, LoopDisk.mount(workspace, data));
                 data = data.resolve("data");
             } else if (plan.disks() == ClusterPlan.Disks.VOLUMES) {
                 disks.put(id, LoopDisk.mountVolume(workspace, data));
@@ -205,29 +197,6 @@ public final class MeasuredCluster implements AutoCloseable {
         return product.isKafka();
     }
 
-    /** Runs a command of Highwater, or a main class of Kafka's tools, on this cluster, and returns its output. */
-    public List<String> runTool(String tool, String... options) throws Exception {
-        List<String> command = new ArrayList<>(product.tool(tool));
-        command.addAll(List.of(options));
-        command.addAll(List.of("--bootstrap-server", "127.0.0.1:" + plan.port(1)));
-        return output(command);
-    }
-
-    /** Runs a main class of the benchmark with Highwater's jars, and returns its output. */
-    public List<String> runWithBrokerClasses(String main, String... words) throws Exception {
-        String classPath = product.jars() + "/*:" + System.getProperty("java.class.path");
-        List<String> command = new ArrayList<>(List.of(Workspace.javaTool("java"), "-Xmx1g", "-cp", classPath, main));
-        command.addAll(List.of(words));
-        return output(command);
-    }
-
-    private List<String> output(List<String> command) throws Exception {
-        Path log = workspace.log("tool");
-        Files.deleteIfExists(log);
-        workspace.run(command, log);
-        return Files.readAllLines(log);
-    }
-
     public int size() {
         return plan.nodes();
     }
@@ -242,19 +211,9 @@ public final class MeasuredCluster implements AutoCloseable {
         return Files.createDirectories(directory.resolve("scratch"));
     }
 
-    /** The directory of tiered segments or backups, which all nodes share. */
+    /** The directory of backups, which all nodes share. */
     public Path store() {
         return directory.resolve("store");
-    }
-
-    /** Runs only if the plan has this store. */
-    public S3Server s3() {
-        return s3;
-    }
-
-    /** They listen only if the plan has them. */
-    public FleetListeners fleetListeners() {
-        return new FleetListeners(plan, keyStore);
     }
 
     public OpenClients clients() {
@@ -286,7 +245,6 @@ public final class MeasuredCluster implements AutoCloseable {
         }
         disks.values().forEach(LoopDisk::release);
         nodes.forEach(MeasuredNode::kill);
-        s3.kill();
         Thread.interrupted(); // set by a crash; clients cannot close with it
         workspace.delete(directory);
         clients.closeAll();

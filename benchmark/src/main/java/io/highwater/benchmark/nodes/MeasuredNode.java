@@ -7,7 +7,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.StandardSocketOptions;
-import java.net.URI;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +16,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -223,21 +221,9 @@ public final class MeasuredNode {
                 "-c"));
     }
 
-    /** How many lines of its log contain a match. */
-    public long countLogged(Pattern pattern) throws IOException {
-        try (Stream<String> lines = Files.lines(log)) {
-            return lines.filter(pattern.asPredicate()).count();
-        }
-    }
-
     /** For clients. */
     public String address() {
         return ClusterPlan.HOST + ":" + port;
-    }
-
-    /** A path of its HTTP API. */
-    public URI http(String path) {
-        return URI.create("http://" + ClusterPlan.HOST + ":" + (port + 2) + path);
     }
 
     public String launcher() {

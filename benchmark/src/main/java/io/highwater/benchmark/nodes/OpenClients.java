@@ -9,8 +9,6 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.consumer.KafkaShareConsumer;
-import org.apache.kafka.clients.consumer.ShareConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerConfig;
@@ -72,13 +70,6 @@ public final class OpenClients {
         var consumer = new KafkaConsumer<>(with(settings), new ByteArrayDeserializer(), new ByteArrayDeserializer());
         // A member of a group would wait 30 s for nodes that are gone.
         closers.add(() -> consumer.close(CloseOptions.timeout(Duration.ofSeconds(2))));
-        return consumer;
-    }
-
-    public ShareConsumer<byte[], byte[]> shareConsumer(Map<String, Object> settings) {
-        var consumer =
-                new KafkaShareConsumer<>(with(settings), new ByteArrayDeserializer(), new ByteArrayDeserializer());
-        closers.add(consumer::close);
         return consumer;
     }
 

@@ -1,13 +1,10 @@
 package io.highwater.benchmark.nodes;
 
-import io.highwater.harness.ChildProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
@@ -16,14 +13,13 @@ import java.util.regex.Pattern;
  */
 public final class PacketRouter {
     /** The host of this process. The other hosts have the ids of their nodes. */
-    public static final int CLIENTS = 9;
+    private static final int CLIENTS = 9;
 
     private static final int ROUTER = 0;
     private static final Pattern NO_HITS = Pattern.compile("\\bpackets 0\\b");
 
     private final Workspace workspace;
     private final Path directory;
-    private final Map<Integer, Integer> moves = new HashMap<>();
 
     PacketRouter(Workspace workspace, Path directory) {
         this.workspace = workspace;
@@ -31,7 +27,7 @@ public final class PacketRouter {
     }
 
     /** The name of the router's interface to a host. */
-    public static String link(int host) {
+    private static String link(int host) {
         return "host" + host;
     }
 
@@ -40,8 +36,7 @@ public final class PacketRouter {
             throw new IOException("this network namespace has routes: the router needs a new one");
         }
         createNamespace(ROUTER);
-        // Without the second, the router would send only one ICMP error a second.
-        run(ROUTER, "cd /proc/sys/net/ipv4; echo 1 > ip_forward; echo 0 > icmp_ratemask");
+        run(ROUTER, "echo 1 > /proc/sys/net/ipv4/ip_forward");
         plugIn(CLIENTS);
         for (int node : nodes) {
             createNamespace(node);
@@ -49,18 +44,27 @@ public final class PacketRouter {
         }
     }
 
-    /** Applies an action of nftables to the forwarded packets that have one of the matches. */
-    public void filter(List<String> matches, String action) throws Exception {
+    /** Drops all packets between a host and the other hosts of the list. */
+    public void cutOff(int host, List<Integer> hosts) throws Exception {
         List<String> lines = new ArrayList<>(List.of(
                 "add table ip faults",
                 "add counter ip faults hits",
                 "add chain ip faults passing { type filter hook forward priority 0; }"));
-        matches.forEach(match -> lines.add("add rule ip faults passing " + match + " counter name hits " + action));
+        for (int other : hosts) {
+            if (other != host) {
+                lines.add(dropRule(host, other));
+                lines.add(dropRule(other, host));
+            }
+        }
         Path rules = Files.write(directory.resolve("rules.nft"), lines);
         output(ROUTER, List.of("nft", "-f", rules.toString()));
     }
 
-    /** Ends the filter. Fails if it has met no packet, because then no fault was measured. */
+    private static String dropRule(int from, int to) {
+        return "add rule ip faults passing iifname " + link(from) + " oifname " + link(to) + " counter name hits drop";
+    }
+
+    /** Ends the cut. Fails if it has met no packet, because then no fault was measured. */
     public void heal() throws Exception {
         List<String> counter = run(ROUTER, "nft list counter ip faults hits; nft delete table ip faults");
         if (counter.stream().anyMatch(NO_HITS.asPredicate())) {
@@ -68,46 +72,8 @@ public final class PacketRouter {
         }
     }
 
-    /** From now on, packets between these hosts take half of the round trip in each direction. */
-    public void delay(List<Integer> hosts, int roundTripMs) throws Exception {
-        List<String> command = new ArrayList<>(enter(ROUTER));
-        command.addAll(DelayLine.command(roundTripMs / 2));
-        Path log = workspace.log("delay");
-        ChildProcess line = workspace.start(command, log);
-        Poll.until("the device " + DelayLine.DEVICE, () -> {
-            if (!line.isRunning()) {
-                throw new IOException("cannot delay packets (see " + log + ")");
-            }
-            return run(ROUTER, "ip -brief link").stream().anyMatch(link -> link.startsWith(DelayLine.DEVICE));
-        });
-        // What comes back from the device matches no rule, and so takes the usual route.
-        StringBuilder script = new StringBuilder("""
-                cd /proc/sys/net/ipv4/conf; echo 0 > all/rp_filter; echo 0 > DEVICE/rp_filter
-                ip link set dev DEVICE txqueuelen 10000 up
-                ip route add default dev DEVICE table 1
-                """.replace("DEVICE", DelayLine.DEVICE));
-        for (int from : hosts) {
-            for (int to : hosts) {
-                script.append("ip rule add iif " + link(from) + " to " + address(to) + " table 1\n");
-            }
-        }
-        run(ROUTER, script.toString());
-    }
-
-    /** The open connections of a host, as {@code ss} prints them. */
-    public List<String> connections(int host) throws Exception {
-        return run(host, "ss -Htn state established");
-    }
-
-    /** Gives a host its next address. Packets to the old one vanish. */
-    void move(int host) throws Exception {
-        run(ROUTER, "ip route add blackhole " + address(host));
-        moves.merge(host, 1, Integer::sum);
-        run(host, "ip address flush dev uplink; " + addressCommands(host));
-    }
-
     String address(int host) {
-        return subnet(host) + (2 + moves.getOrDefault(host, 0));
+        return subnet(host) + 2;
     }
 
     /** The words before a command that is to run on a host. */

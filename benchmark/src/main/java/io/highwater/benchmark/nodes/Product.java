@@ -31,30 +31,11 @@ public record Product(String name, List<String> format, List<String> start) {
         return start.contains("kafka.Kafka");
     }
 
-    /** The command line of one of Highwater's commands, or of a main class of Kafka's tools. */
-    List<String> tool(String name) {
-        List<String> command = new ArrayList<>(format.subList(0, isKafka() ? format.indexOf("-cp") + 2 : 1));
-        command.add(name);
-        return command;
-    }
-
-    /** The folder of Highwater's jars. */
-    Path jars() {
-        return Path.of(start.get(0))
-                .resolveSibling("../console/target/dist/lib")
-                .normalize();
-    }
-
     /** This Highwater with another name and one more setting. */
     public Product with(String newName, String setting) {
         List<String> command = new ArrayList<>(start);
         command.addAll(command.size() - 1, List.of("--set", setting));
         return new Product(newName, format, command);
-    }
-
-    /** This product with the max heap that Kafka has by default. */
-    public Product withKafkasHeap() {
-        return isKafka() ? this : after(List.of("env", "HIGHWATER_HEAP=1g"));
     }
 
     /** The words before its start command that set the max heap. */
@@ -76,8 +57,7 @@ public record Product(String name, List<String> format, List<String> start) {
         Path jars = checkout.resolve("itests/kafka-reference/target/lib");
         String classPath = jars + "/*:" + checkout.resolve("benchmark/target/dist/kafka-logging") + "/*";
         String java = Workspace.javaTool("java");
-        List<String> start =
-                new ArrayList<>(List.of(java, "-cp", classPath + ":" + storePlugin(checkout), "-Dlog4j2.level=INFO"));
+        List<String> start = new ArrayList<>(List.of(java, "-cp", classPath, "-Dlog4j2.level=INFO"));
         start.addAll(KAFKA_JVM);
         start.add("kafka.Kafka");
         List<String> format = List.of(
@@ -91,16 +71,6 @@ public record Product(String name, List<String> format, List<String> start) {
                 CLUSTER_ID,
                 "-c");
         return new Product("Kafka " + kafkaVersion(jars), format, start);
-    }
-
-    /** The jar with Highwater's store, from the launcher's build. Kafka uses it only if its settings name it. */
-    private static Path storePlugin(Path checkout) throws IOException {
-        Path jars = checkout.resolve("console/target/dist/lib");
-        try (Stream<Path> files = Files.list(jars)) {
-            return files.filter(file -> file.getFileName().toString().startsWith("tiering-"))
-                    .findFirst()
-                    .orElseThrow(() -> new IOException(jars + " has no jar of tiering: delete it"));
-        }
     }
 
     private static String kafkaVersion(Path jars) throws IOException {

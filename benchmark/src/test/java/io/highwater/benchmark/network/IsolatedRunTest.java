@@ -10,6 +10,6 @@ class IsolatedRunTest {
     @Test
     void whatTheMachineLacksIsNamed(@TempDir Path empty) {
         assertThat(IsolatedRun.obstacle("ada", "").orElseThrow()).contains("only root");
-        assertThat(IsolatedRun.obstacle("root", empty.toString()).orElseThrow()).contains("lacks ip, ss, nft");
+        assertThat(IsolatedRun.obstacle("root", empty.toString()).orElseThrow()).contains("lacks ip, nft");
     }
 }

@@ -3,8 +3,6 @@ package io.highwater.benchmark.nodes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.benchmark.nodes.ClusterPlan.Disks;
-import io.highwater.benchmark.nodes.ClusterPlan.Listeners;
-import io.highwater.benchmark.nodes.ClusterPlan.Store;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,11 +16,11 @@ class ClusterPlanTest {
     private static final Path UNUSED = Path.of("unused");
 
     @Test
-    void fourNodesTakeEachOfTheirPortsOnce() {
-        ClusterPlan plan = new ClusterPlan(4, Listeners.PLAIN, Store.NONE, FIRST_PORT, Map.of(), Disks.SHARED);
+    void threeNodesTakeEachOfTheirPortsOnce() {
+        ClusterPlan plan = new ClusterPlan(3, false, false, FIRST_PORT, Map.of(), Disks.SHARED, 3, 0);
         List<Integer> ports = new ArrayList<>();
 
-        for (int id = 1; id <= 4; id++) {
+        for (int id = 1; id <= 3; id++) {
             Properties settings = plan.nodeSettings(id, UNUSED, UNUSED, UNUSED);
             for (String listener : settings.getProperty("listeners").split(",", -1)) {
                 ports.add(Integer.valueOf(listener.substring(listener.lastIndexOf(':') + 1)));
