@@ -12,7 +12,8 @@ import org.apache.kafka.common.metadata.TopicRecord;
 
 /**
  * What shows whether one state of the metadata has grown out of another. A cluster id does not: people choose it, and
- * use it again. The ids of processes, directories and topics are random.
+ * use it again. The ids of processes, directories and topics are random. A return to an older copy of the
+ * disks goes unnoticed if the log has since grown beyond the earlier offset, and all brokers have then restarted.
  *
  * @param offset of the last record
  * @param directories of all brokers

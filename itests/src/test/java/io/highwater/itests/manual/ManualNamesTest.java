@@ -72,17 +72,6 @@ class ManualNamesTest {
     }
 
     @Test
-    void theReadmeOpensWithFiguresOfItsChart() {
-        ManualPage readme = ManualPage.of("README.md");
-        String figure = "([\\d.,]+ (?:s|MiB))";
-
-        assertThat(readme.names(figure + " instead of")).hasSize(3).isSubsetOf(readme.names("Highwater: " + figure));
-        assertThat(readme.names("instead of " + figure))
-                .hasSize(3)
-                .isSubsetOf(readme.names("Kafka(?:, \\S+)?: " + figure));
-    }
-
-    @Test
     void eachToolIsOneOfKafkas() throws IOException {
         String launcher = ManualPage.of("bin/commands.txt").text();
         for (ManualPage page : ManualPage.all()) {

@@ -14,6 +14,18 @@ import org.jspecify.annotations.Nullable;
  * system call, but not one that is in a page fault. The next garbage collection would wait for the disk, and all other
  * threads with it. So only {@link MappedBatches} and {@link IndexFile} hand out mapped bytes. Both want to know which
  * bytes will be used, and pass them through this class unless they are known to be in memory.
+ *
+ * <p>An interrupt closes a file for all its users, so readers of logs are interrupted only if they hang at a stop.
+ * These gaps remain:
+ *
+ * <ul>
+ *   <li>A page can be evicted between the check and its use, as when a response waits for a slow client. Without TLS,
+ *       the event loop then reads it in a system call, which blocks that loop but no garbage collection.
+ *   <li>An append stores its index entries through the mapping, which can wait for the file system's journal.
+ *   <li>Cold records are accessed twice, so Linux keeps them as long as the ends of the logs, which they can evict.
+ *   <li>Whether a reader is near the end is judged for each log alone, so it can get the wrong workers.
+ *   <li>A deleted index has only its mapping. On Windows, faults wait for the disk of the temporary copy.
+ * </ul>
  */
 final class ColdPages {
     /** Up to this size a copy costs less than a transfer. */

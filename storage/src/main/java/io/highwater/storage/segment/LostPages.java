@@ -19,6 +19,7 @@ import org.slf4j.LoggerFactory;
  * <p>A log's unflushed segments are checked after a failed sync, also in a new process. A log with
  * {@code flush.messages} or with transactions is checked after every crash, which reads those segments a second time.
  * Where the file system has no reads past the page cache, the segments are written again as a whole.
+ * Pages that the system has dropped before are lost on this replica. The metadata log gets no such check.
  */
 final class LostPages {
     private static final Logger log = LoggerFactory.getLogger(LostPages.class);

@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A copy never takes over by itself, because it cannot know whether the original is gone or only down. The price is
  * one manual step after such a copy is restored, and a small upload by each broker in each round.
+ *
+ * <p>While the whole original is down, a copy takes itself for the original if the original has not run since the copy
+ * was made, if the copy lacks its file of counts, or if it has counted up in another store.
  */
 public final class StoreClaim {
     /** Of the claims' names. */

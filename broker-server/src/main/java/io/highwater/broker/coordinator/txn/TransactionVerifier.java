@@ -6,7 +6,11 @@ import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Finds out whether partitions that this broker leads are in a transaction. */
+/**
+ * Finds out whether partitions that this broker leads are in a transaction. As in Kafka, a coordinator that has just
+ * been replaced can confirm one that has ended, for clients before KIP-890. {@link OrphanSweeper} then ends the late
+ * record's transaction, unless the record has joined the producer's next one.
+ */
 @FunctionalInterface
 public interface TransactionVerifier {
     /**
