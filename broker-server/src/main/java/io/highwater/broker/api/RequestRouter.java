@@ -21,11 +21,9 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
-import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.requests.ProduceResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -103,9 +101,7 @@ public final class RequestRouter {
      * in between. Hot.
      */
     public boolean endsConnection(@Nullable ApiMessage response) {
-        return response instanceof ProduceResponseData data
-                && wasInDoubt.getAsBoolean()
-                && new ProduceResponse(data).errorCounts().containsKey(Errors.NOT_LEADER_OR_FOLLOWER);
+        return wasInDoubt.getAsBoolean() && NotLeaderErrors.isInAnyPartition(response);
     }
 
     private Future<@Nullable ApiMessage> handOver(ApiRequest request) {

@@ -500,6 +500,10 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
         if (inFlight.write() != null && router.endsConnection(answer)) {
             phase = Phase.CLOSING;
         }
+        respond();
+    }
+
+    private void respond() {
         if (phase == Phase.CLOSING && !responses.endWithLastSuccess()) {
             return;
         }
@@ -521,6 +525,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
             phase = Phase.CLOSING;
             refusals.add(client.address().getAddress(), this, reason);
             metrics.closedByUs();
+            respond(); // the earlier responses may have waited for this one
         } else {
             logAndClose(context(), reason);
         }

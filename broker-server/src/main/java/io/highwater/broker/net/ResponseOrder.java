@@ -1,14 +1,10 @@
 package io.highwater.broker.net;
 
+import io.highwater.broker.api.NotLeaderErrors;
 import io.highwater.broker.time.Clock;
 import io.highwater.wire.frame.LeasedRecords;
 import java.util.ArrayDeque;
-import java.util.Set;
-import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.requests.ProduceResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,15 +70,11 @@ final class ResponseOrder {
         if (!requests.stream().allMatch(InFlightRequest::isDone)) {
             return false;
         }
-        while (!requests.isEmpty() && isRefusedByFormerLeader(requests.getLast().answer())) {
+        while (!requests.isEmpty()
+                && NotLeaderErrors.isInAllPartitions(requests.getLast().answer())) {
             requests.removeLast().end();
         }
         return true;
-    }
-
-    private static boolean isRefusedByFormerLeader(@Nullable ApiMessage answer) {
-        return answer instanceof ProduceResponseData data
-                && new ProduceResponse(data).errorCounts().keySet().equals(Set.of(Errors.NOT_LEADER_OR_FOLLOWER));
     }
 
     /** Releases all responses that are still waiting, and tells the other requests that nobody waits for them. */

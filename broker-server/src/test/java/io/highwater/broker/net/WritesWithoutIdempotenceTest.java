@@ -7,8 +7,8 @@ import io.highwater.broker.api.UnanswerableException;
 import io.highwater.broker.net.NetworkFixture.Call;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
 import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponse;
@@ -108,10 +108,7 @@ class WritesWithoutIdempotenceTest {
     void aReplacedLeaderLetsTheProducerRetryAllItsWritesAtOnce(
             boolean wasInDoubt, Errors error, boolean isSecondStored, int responses, boolean closes) throws Exception {
         network.wasInDoubt = wasInDoubt;
-        ProduceResponseData answer = new ProduceResponseData();
-        answer.responses()
-                .add(new TopicProduceResponse()
-                        .setPartitionResponses(List.of(new PartitionProduceResponse().setErrorCode(error.code()))));
+        ProduceResponseData answer = answerWith(error);
         WireClient client = network.connect();
         client.sendRaw(writes(-1, false));
         Call first = network.nextCall();
@@ -130,6 +127,42 @@ class WritesWithoutIdempotenceTest {
         } else {
             assertThat(network.nextCall().correlationId()).isEqualTo(2);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+    void aReplacedLeaderClosesAlsoIfTheLastWriteGetsNoResponse(boolean isPartlyStored, boolean isFirstAnsweredFirst)
+            throws Exception {
+        network.wasInDoubt = true;
+        ProduceResponseData answer = isPartlyStored
+                ? answerWith(Errors.NONE, Errors.NOT_LEADER_OR_FOLLOWER)
+                : answerWith(Errors.NOT_LEADER_OR_FOLLOWER);
+        WireClient client = network.connect();
+        client.sendRaw(writes(-1, false));
+        Call first = network.nextCall();
+        first.request().doneWithRecords();
+        Call second = network.nextCall();
+
+        if (isFirstAnsweredFirst) {
+            first.promise().complete(answer);
+        }
+        second.promise().fail(new UnanswerableException(Errors.BROKER_NOT_AVAILABLE, "in doubt"));
+        first.promise().tryComplete(answer);
+
+        if (isPartlyStored) {
+            assertThat(client.receive(0, ApiKeys.PRODUCE, Messages.PRODUCE)).isEqualTo(answer);
+        }
+        assertThat(client.isClosedByServer()).isTrue();
+    }
+
+    private static ProduceResponseData answerWith(Errors... errors) {
+        ProduceResponseData answer = new ProduceResponseData();
+        answer.responses()
+                .add(new TopicProduceResponse()
+                        .setPartitionResponses(Stream.of(errors)
+                                .map(error -> new PartitionProduceResponse().setErrorCode(error.code()))
+                                .toList()));
+        return answer;
     }
 
     /** The second response is the first that cannot be sent, as in Kafka. */

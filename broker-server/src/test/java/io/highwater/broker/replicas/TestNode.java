@@ -30,6 +30,7 @@ import io.highwater.controlplane.PartitionChange;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.controlplane.TopicView;
 import io.highwater.replication.InSyncReplicasProposal;
+import io.highwater.replication.Membership;
 import io.highwater.replication.recovery.LogExtent;
 import io.highwater.storage.dir.LogDirectory;
 import io.highwater.storage.producer.OpenTransaction;
@@ -103,6 +104,9 @@ public final class TestNode implements AutoCloseable, ControllerRequests, Partit
 
     /** Whether the repairs that this node asks for never begin, because the test makes its own. */
     public volatile boolean ignoresRepairs;
+
+    /** Whether it has lost the controller and its followers. */
+    public volatile boolean isCutOff;
 
     private final ExecutorService repairs = RecoveryServices.repairThread();
     private final ExecutorService applier;
@@ -196,7 +200,7 @@ public final class TestNode implements AutoCloseable, ControllerRequests, Partit
                         clock,
                         disk,
                         new BatchValidator(),
-                        new ImageMembership(this::image),
+                        new OwnMembership(new ImageMembership(this::image)),
                         this,
                         new Listener(),
                         this,
@@ -573,5 +577,33 @@ public final class TestNode implements AutoCloseable, ControllerRequests, Partit
     public ReplicationThrottle noThrottle() {
         return new ReplicationThrottle(
                 -1, () -> ReplicationThrottle.UNLIMITED, topic -> null, ThrottledCopies.NONE, 1, 1_000, clock);
+    }
+
+    private final class OwnMembership implements Membership {
+        private final Membership registered;
+
+        OwnMembership(Membership registered) {
+            this.registered = registered;
+        }
+
+        @Override
+        public boolean isActive(int brokerId) {
+            return registered.isActive(brokerId);
+        }
+
+        @Override
+        public long brokerEpoch(int brokerId) {
+            return registered.brokerEpoch(brokerId);
+        }
+
+        @Override
+        public boolean isCutOff() {
+            return isCutOff;
+        }
+
+        @Override
+        public boolean mayBeReplaced(long nowMs) {
+            return isCutOff;
+        }
     }
 }

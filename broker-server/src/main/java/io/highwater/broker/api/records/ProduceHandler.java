@@ -3,6 +3,7 @@ package io.highwater.broker.api.records;
 import io.highwater.broker.api.ApiHandler;
 import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.api.Delays;
+import io.highwater.broker.api.NotLeaderErrors;
 import io.highwater.broker.api.ProducedBatch;
 import io.highwater.broker.api.UnanswerableException;
 import io.highwater.broker.limits.StateLimit;
@@ -16,18 +17,15 @@ import io.highwater.storage.validation.ValidationBudget;
 import io.vertx.core.Future;
 import java.util.Iterator;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
-import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.requests.ProduceResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -96,9 +94,7 @@ final class ProduceHandler implements ApiHandler<ProduceRequestData> {
 
     /** The client would ask this broker for the leaders, whose metadata are old. Without its connection, it asks another. */
     private static Future<@Nullable ApiMessage> disconnectIfAllRefused(@Nullable ApiMessage response) {
-        boolean isAllRefused = response instanceof ProduceResponseData data
-                && new ProduceResponse(data).errorCounts().keySet().equals(Set.of(Errors.NOT_LEADER_OR_FOLLOWER));
-        return isAllRefused
+        return NotLeaderErrors.isInAllPartitions(response)
                 ? Future.failedFuture(new UnanswerableException(
                         Errors.BROKER_NOT_AVAILABLE, "this broker is cut off, and others may lead these partitions"))
                 : Future.succeededFuture(response);
