@@ -314,9 +314,9 @@
     <zstd.version>1.6.0-3</zstd.version>
 
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.6.8</logback.version>
+    <logback.version>1.6.10</logback.version>
     <jspecify.version>1.0.0</jspecify.version>
-    <micrometer.version>1.18.0</micrometer.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <caffeine.version>3.3.1</caffeine.version>
     <!-- Also in LivePage, and for its types in .ci/linters/package.json. -->
     <uplot.version>1.6.30</uplot.version>
@@ -324,7 +324,7 @@
     <aws-sdk.version>2.59.7</aws-sdk.version>
     <!-- The test kit is compiled with it, and runs with Spring 5 to 7. -->
     <spring.version>6.2.0</spring.version>
-    <junit.version>5.14.4</junit.version>
+    <junit.version>5.14.5</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
     <archunit.version>1.5.0</archunit.version>

@@ -10,7 +10,7 @@ repositories {
 dependencies {
     implementation("org.apache.kafka:kafka-clients:4.3.0")
     testImplementation("io.highwater:highwater-testkit:0.10.0")
-    testImplementation("org.junit.jupiter:junit-jupiter:5.14.4")
+    testImplementation("org.junit.jupiter:junit-jupiter:5.14.5")
     testRuntimeOnly("org.junit.platform:junit-platform-launcher")
 }
 
