@@ -15,13 +15,14 @@ quoted() {
 client=/tmp/client.properties
 (umask 077; : > $client)
 protocol=PLAINTEXT
-if [ -d /etc/highwater/tls ]; then
+tls=/etc/highwater/tls
+if [ -d $tls ]; then
     protocol=SSL
-    printf '%s\n' ssl.truststore.{type=PEM,location=/etc/highwater/tls/ca.crt} >> $client
-    # For ssl.client.auth. Kafka's clients want key and certificate in one file, and fail on any key but plain PKCS#8.
-    if grep -q 'BEGIN PRIVATE KEY' /etc/highwater/tls/tls.key; then
-        (umask 077; printf '%s\n' "$(< /etc/highwater/tls/tls.key)" "$(< /etc/highwater/tls/tls.crt)" > /tmp/client.pem)
-        printf '%s\n' ssl.keystore.{type=PEM,location=/tmp/client.pem} >> $client
+    printf '%s\n' ssl.truststore.{type=PEM,location=$tls/ca.crt} >> $client
+    # For ssl.client.auth. Each command reads the Secret anew. Kafka's clients fail on any key but plain PKCS#8.
+    if grep -q 'BEGIN PRIVATE KEY' $tls/tls.key; then
+        printf '%s\n' config.providers{=dir,.dir.class=org.apache.kafka.common.config.provider.DirectoryConfigProvider} \
+            ssl.keystore.{type=PEM,"key=\${dir:$tls:tls.key}","certificate.chain=\${dir:$tls:tls.crt}"} >> $client
     fi
 fi
 

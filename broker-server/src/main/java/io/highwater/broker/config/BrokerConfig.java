@@ -42,6 +42,7 @@ public final class BrokerConfig {
     static final String ALL_LOG_DIRS = "*";
 
     private final Map<String, String> fromFile;
+    private final ProvidedCertificates providedCertificates;
     private final Map<String, String> clusterDefaults;
     private final Map<String, String> ofThisBroker;
     private final Map<String, @Nullable Object> values;
@@ -51,8 +52,12 @@ public final class BrokerConfig {
     private final List<String> warnings;
 
     private BrokerConfig(
-            Map<String, String> fromFile, Map<String, String> clusterDefaults, Map<String, String> ofThisBroker) {
+            Map<String, String> fromFile,
+            ProvidedCertificates providedCertificates,
+            Map<String, String> clusterDefaults,
+            Map<String, String> ofThisBroker) {
         this.fromFile = Map.copyOf(fromFile);
+        this.providedCertificates = providedCertificates;
         this.clusterDefaults = Map.copyOf(clusterDefaults);
         this.ofThisBroker = Map.copyOf(ofThisBroker);
         this.values = parseAll();
@@ -115,7 +120,11 @@ public final class BrokerConfig {
      * @throws InvalidSettingException if a value is wrong, or values contradict each other
      */
     public static BrokerConfig of(Map<String, String> settings) {
-        return new BrokerConfig(Defaults.withSynonyms(Variables.resolve(settings)), Map.of(), Map.of());
+        return new BrokerConfig(
+                Defaults.withSynonyms(Variables.resolve(settings)),
+                new ProvidedCertificates(settings),
+                Map.of(),
+                Map.of());
     }
 
     /**
@@ -126,14 +135,29 @@ public final class BrokerConfig {
      * @throws InvalidSettingException if a value is wrong, or values contradict each other
      */
     public BrokerConfig withDynamic(Map<String, String> newClusterDefaults, Map<String, String> newOfThisBroker) {
-        return new BrokerConfig(fromFile, newClusterDefaults, newOfThisBroker);
+        return new BrokerConfig(fromFile, providedCertificates, newClusterDefaults, newOfThisBroker);
     }
 
     /** For the image: unless the settings name an address, HTTP reaches as far as the listeners. */
     BrokerConfig withHttpBesideListeners() {
         Map<String, String> settings = new LinkedHashMap<>(fromFile);
         settings.computeIfAbsent(HttpConfig.HOST, absent -> http().hostBesideListeners());
-        return new BrokerConfig(settings, clusterDefaults, ofThisBroker);
+        return new BrokerConfig(settings, providedCertificates, clusterDefaults, ofThisBroker);
+    }
+
+    /** The certificates of the file that can change while the node runs. */
+    public ProvidedCertificates providedCertificates() {
+        return providedCertificates;
+    }
+
+    /** This configuration with the values from {@link ProvidedCertificates#read}. */
+    public BrokerConfig withCertificates(Map<String, String> provided) {
+        if (fromFile.entrySet().containsAll(provided.entrySet())) {
+            return this;
+        }
+        Map<String, String> settings = new LinkedHashMap<>(fromFile);
+        settings.putAll(provided);
+        return new BrokerConfig(settings, providedCertificates, clusterDefaults, ofThisBroker);
     }
 
     /** Whether the setting has a value that is not the default. */

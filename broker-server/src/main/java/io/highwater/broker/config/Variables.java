@@ -20,7 +20,7 @@ import org.apache.kafka.common.config.ConfigTransformer;
 
 /** Replaces <code>${provider:path:key}</code> with the values from Kafka's {@code config.providers}. One object serves one change of settings: after a timeout it asks no provider again. */
 final class Variables {
-    private static final String PROVIDERS = "config.providers";
+    static final String PROVIDERS = "config.providers";
 
     /** Kafka's controller reads these from the metadata as they are. */
     private static final Set<String> OF_CONTROLLER = Set.of("min.insync.replicas", "unclean.leader.election.enable");

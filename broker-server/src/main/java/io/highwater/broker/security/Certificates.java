@@ -45,6 +45,13 @@ public final class Certificates implements AutoCloseable {
     private final Clock clock;
     private final AtomicBoolean isLooking = new AtomicBoolean();
     private volatile BrokerConfig config;
+
+    /** What the last look got from config providers. It replaces the values from the start in {@link #config}. */
+    private volatile Map<String, String> provided = Map.of();
+
+    /** Why the last look got nothing from them. */
+    private volatile @Nullable String providerRefusal;
+
     private volatile Supplier<List<X509Certificate>> ofHttp = List::of;
 
     /** Uses the certificates of a listener elsewhere. Used on the thread of this object. */
@@ -139,7 +146,7 @@ public final class Certificates implements AutoCloseable {
      * @throws org.apache.kafka.common.KafkaException if the stores cannot be used
      */
     public TlsEngines forCalls(String listener) {
-        TlsEngines engines = TlsEngines.client(config, listener);
+        TlsEngines engines = TlsEngines.client(current(), listener);
         all.add(new Watched(listener, engines, true, settings(listener)));
         lookFromNowOn();
         return engines;
@@ -149,7 +156,7 @@ public final class Certificates implements AutoCloseable {
     public ListenerStores stores(String listener) {
         return open(listener)
                 .flatMap(each -> each.engines.stores())
-                .orElseGet(() -> ListenerStores.read(config, listener));
+                .orElseGet(() -> ListenerStores.read(current(), listener));
     }
 
     private Optional<Watched> open(String listener) {
@@ -189,6 +196,7 @@ public final class Certificates implements AutoCloseable {
         all.forEach(each -> note(found, CERTIFICATES_OF + each.listener, each.refusal));
         followers.forEach(each -> note(found, CERTIFICATES_OF + each.listener, each.refusal));
         files.forEach(each -> note(found, each.names(), each.refusal));
+        note(found, "the certificates of a config provider", providerRefusal);
         return List.copyOf(found.values());
     }
 
@@ -240,7 +248,11 @@ public final class Certificates implements AutoCloseable {
 
     /** The current settings of a listener, see {@link ListenerConfigs}. */
     public Map<String, Object> settings(String listener) {
-        return ListenerConfigs.of(config, listener);
+        return ListenerConfigs.of(current(), listener);
+    }
+
+    private BrokerConfig current() {
+        return config.withCertificates(provided);
     }
 
     /** Calls this on the thread of this object whenever that listener has new certificates, until it succeeds. */
@@ -259,7 +271,7 @@ public final class Certificates implements AutoCloseable {
     /** Calls this once a day with the current settings, if there are certificates by now. */
     public void everyDay(Consumer<BrokerConfig> task) {
         if (!all.isEmpty() || !files.isEmpty()) {
-            var unused = thread.scheduleWithFixedDelay(() -> task.accept(config), 1, 1, TimeUnit.DAYS);
+            var unused = thread.scheduleWithFixedDelay(() -> task.accept(current()), 1, 1, TimeUnit.DAYS);
         }
     }
 
@@ -278,7 +290,8 @@ public final class Certificates implements AutoCloseable {
             try {
                 remaining(then)
                         .filter(this::decides)
-                        .forEach(each -> each.engines.check(ListenerConfigs.of(then, each.listener)));
+                        .forEach(each ->
+                                each.engines.check(ListenerConfigs.of(then.withCertificates(provided), each.listener)));
                 checked.complete(null);
             } catch (RuntimeException | Error e) {
                 checked.completeExceptionally(e);
@@ -296,11 +309,16 @@ public final class Certificates implements AutoCloseable {
         }
         CompletableFuture<Void> used = CompletableFuture.runAsync(
                 () -> {
-                    remaining(now).forEach(each -> each.configs = ListenerConfigs.of(now, each.listener));
+                    take(now);
                     look();
                 },
                 thread);
         return ofTls(now).equals(ofTls(before)) ? CompletableFuture.completedFuture(null) : used;
+    }
+
+    private void take(BrokerConfig now) {
+        BrokerConfig complete = now.withCertificates(provided);
+        remaining(now).forEach(each -> each.configs = ListenerConfigs.of(complete, each.listener));
     }
 
     private static Map<String, String> ofTls(BrokerConfig config) {
@@ -311,6 +329,7 @@ public final class Certificates implements AutoCloseable {
 
     /** Throws nothing, not even an Error: the thread would never look again. */
     private void look() {
+        askProviders();
         all.stream().filter(this::decides).forEach(each -> look(each, true));
         all.stream()
                 .filter(each -> !decides(each) && !isRefusing(each.listener))
@@ -319,6 +338,23 @@ public final class Certificates implements AutoCloseable {
                 .filter(each -> each.isBehind && !isRefusing(each.listener))
                 .forEach(this::tell);
         files.forEach(this::look);
+    }
+
+    private void askProviders() {
+        try {
+            Map<String, String> now = config.providedCertificates().read();
+            if (!now.equals(provided)) {
+                provided = now;
+                take(config);
+            }
+            providerRefusal = null;
+        } catch (RuntimeException | Error e) {
+            String refusal = String.valueOf(e.getMessage());
+            if (!refusal.equals(providerRefusal)) {
+                LOG.warn("the old certificates of a config provider remain: {}", refusal);
+            }
+            providerRefusal = refusal;
+        }
     }
 
     private void look(Watched each, boolean decides) {

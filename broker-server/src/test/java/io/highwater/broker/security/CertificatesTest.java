@@ -29,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.config.provider.DirectoryConfigProvider;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
 import org.junit.jupiter.api.AfterEach;
@@ -45,7 +46,7 @@ class CertificatesTest {
     @TempDir
     Path directory;
 
-    private final SkippingClock clock = new SkippingClock();
+    private SkippingClock clock = new SkippingClock();
     private TestCertificates authority;
     private TestCertificate broker;
     private Certificates certificates;
@@ -101,6 +102,39 @@ class CertificatesTest {
 
         clock.skipUntil(Certificates.LOOK_EVERY_MS, () -> !engines.describe().equals(before));
         assertThat(engines.describe()).startsWith("CN=broker until ");
+    }
+
+    @Test
+    void aProvidedCertificateIsFollowedAlsoAfterDynamicSettingsAndAMissingFileIsNamed() throws IOException {
+        Map<String, String> settings = new HashMap<>(config(broker.pem()).fromFile());
+        settings.keySet().removeIf(name -> name.endsWith("ssl.keystore.location"));
+        settings.put("config.providers", "dir");
+        settings.put("config.providers.dir.class", DirectoryConfigProvider.class.getName());
+        settings.put("ssl.keystore.key", "${dir:" + directory + ":broker.pem}");
+        settings.put("ssl.keystore.certificate.chain", settings.get("ssl.keystore.key"));
+        BrokerConfig atStart = BrokerConfig.of(settings);
+        stop();
+        clock = new SkippingClock();
+        certificates = new Certificates(atStart, clock);
+        engines = TlsEngines.server(atStart, new ListenerEndpoint("INSIDE", SecurityProtocol.SSL, "", 0));
+        certificates.add("INSIDE", engines);
+        String before = engines.describe();
+
+        Files.delete(broker.pem());
+        clock.skipUntil(
+                Certificates.LOOK_EVERY_MS, () -> !certificates.refused().isEmpty());
+        assertThat(certificates.refused().toString()).contains("there is no file for", "broker.pem");
+        assertThat(engines.describe()).isEqualTo(before);
+
+        Files.move(authority.endingIn("broker", 30).pem(), broker.pem());
+        clock.skipUntil(Certificates.LOOK_EVERY_MS, () -> !engines.describe().equals(before));
+        String renewed = engines.describe();
+        certificates
+                .use(atStart.withDynamic(Map.of(), Map.of("listener.name.inside.ssl.client.auth", "none")))
+                .join();
+
+        assertThat(engines.describe()).isEqualTo(renewed);
+        assertThat(certificates.refused()).isEmpty();
     }
 
     @Test

@@ -19,9 +19,11 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.config.provider.DirectoryConfigProvider;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two nodes with mutual TLS between brokers, to the controller and over HTTP get another certificate authority. */
 @Tag("long")
@@ -33,13 +35,15 @@ class AuthorityChangeIT {
     @TempDir
     private Path directory;
 
-    @Test
-    void aNodeThatKeepsRunningFollowsOnEveryConnectionAndNamesARefusal() throws Exception {
+    /** @param isProvided whether the files are read by a config provider, as in the chart */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aNodeThatKeepsRunningFollowsOnEveryConnectionAndNamesARefusal(boolean isProvided) throws Exception {
         TestCertificates old = new TestCertificates(Files.createDirectory(directory.resolve("old")));
         TestCertificates next = new TestCertificates(Files.createDirectory(directory.resolve("next")));
         TestCertificate own = old.issue("broker");
         String nextAuthority = Files.readString(next.authority());
-        try (ProcessCluster cluster = twoNodes(own)) {
+        try (ProcessCluster cluster = twoNodes(isProvided ? provided(own) : own.pemSettings())) {
             cluster.start();
 
             replace(own.trusted(), Files.readString(own.trusted()) + nextAuthority);
@@ -66,7 +70,19 @@ class AuthorityChangeIT {
         }
     }
 
-    private ProcessCluster twoNodes(TestCertificate own) {
+    private static Map<String, String> provided(TestCertificate own) {
+        String variable = "${dir:" + own.pem().getParent() + ":%s}";
+        return Map.of(
+                "config.providers", "dir",
+                "config.providers.dir.class", DirectoryConfigProvider.class.getName(),
+                "ssl.keystore.type", "PEM",
+                "ssl.keystore.key", variable.formatted(own.pem().getFileName()),
+                "ssl.keystore.certificate.chain", variable.formatted(own.pem().getFileName()),
+                "ssl.truststore.type", "PEM",
+                "ssl.truststore.certificates", variable.formatted(own.trusted().getFileName()));
+    }
+
+    private ProcessCluster twoNodes(Map<String, String> stores) {
         ProcessCluster cluster = ProcessCluster.in(directory)
                 .nodes(List.of(Program.HIGHWATER, Program.HIGHWATER), 1)
                 .listeners("PLAINTEXT", "BROKERS")
@@ -77,7 +93,7 @@ class AuthorityChangeIT {
                         "highwater.cluster.id=" + ProcessCluster.CLUSTER_ID,
                         "ssl.client.auth=required")
                 .build();
-        cluster.nodes().forEach(node -> node.addSettings(own.pemSettings()));
+        cluster.nodes().forEach(node -> node.addSettings(stores));
         return cluster;
     }
 
