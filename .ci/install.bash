@@ -119,6 +119,10 @@ install_windows_jdk() {
     fi
 }
 
+install_helm() {
+    has helm || from_conda_forge helm kubernetes-helm
+}
+
 # An installation of the registry would also start it as a service.
 install_registry_and_helm() {
     if ! has docker-registry; then
@@ -126,7 +130,7 @@ install_registry_and_helm() {
         (cd "$scratch" && apt-get -qq download docker-registry && dpkg-deb -x docker-registry_*.deb .)
         PATH=$PATH:$scratch/usr/bin
     fi
-    has helm || from_conda_forge helm kubernetes-helm
+    install_helm
 }
 
 # An installation would also start the engine as a service.
@@ -167,7 +171,7 @@ install_for() { # STAGE
         lint) need shellcheck npm; install_python ;;
         long | soak)
             need kcat jq openssl ip kadmin.local
-            unpack_prometheus; install_seaweedfs; install_python; install_librdkafka; install_kafkajs
+            unpack_prometheus; install_seaweedfs; install_python; install_librdkafka; install_kafkajs; install_helm
             ;;
         browser) need chromium ;;
         dashboards) need chromium; install_node_20; unpack_prometheus ;;

@@ -16,6 +16,7 @@ import io.highwater.broker.security.TestCertificates;
 import io.highwater.itests.rig.Clients;
 import io.highwater.itests.rig.Ports;
 import io.highwater.itests.rig.ProcessCluster;
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URI;
@@ -49,10 +50,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * Two secured brokers tell a visitor without a login nothing, and work for their owner without a setting for HTTP. The
- * chart's pods are in packaging/tests/chart-short.
- */
+/** Two secured brokers tell a visitor without a login nothing, and work for their owner without a setting for HTTP. */
 @Tag("long")
 @EnabledOnOs(OS.LINUX)
 class StrangersIT {
@@ -63,6 +61,7 @@ class StrangersIT {
     private static final String LOGIN = "username=\"" + NAME + "\" password=\"secret\"";
     private static final String SCRAPE = "Bearer for-prometheus";
     private static final Pattern ROUTE = Pattern.compile("(GET|POST) (/[^?,\" ]*)");
+    private static final Pattern POD_ADDRESS = Pattern.compile("(?:kafka-(\\d)\\.[a-z.]+|(?<=//)):(909[23])");
     private static final List<String> HEALTH = List.of("/healthz", "/readyz", "/readyz/in-sync");
 
     private static TestCertificate owner;
@@ -71,7 +70,8 @@ class StrangersIT {
     enum Install {
         FILE,
         PACKAGE,
-        IMAGE
+        IMAGE,
+        CHART
     }
 
     /** @param isInnerOpen whether brokers call each other on a second listener without a login */
@@ -120,9 +120,15 @@ class StrangersIT {
                 new Login("SASL_SSL", "SCRAM-SHA-256", false),
                 new Login("SASL_PLAINTEXT", "OAUTHBEARER", false),
                 new Login("SASL_SSL", "OAUTHBEARER", false));
+        List<Login> ofChart = List.of(
+                new Login("SSL", "", false),
+                new Login("SASL_PLAINTEXT", "PLAIN", false),
+                new Login("SASL_SSL", "PLAIN", false));
         return Stream.of(Install.values())
-                .flatMap(install -> logins.stream()
-                        .flatMap(login -> Stream.of(Acls.values()).map(acls -> new Setup(install, login, acls))));
+                .flatMap(install -> (install == Install.CHART ? ofChart : logins)
+                        .stream()
+                                .flatMap(login ->
+                                        Stream.of(Acls.values()).map(acls -> new Setup(install, login, acls))));
     }
 
     @ParameterizedTest
@@ -184,7 +190,16 @@ class StrangersIT {
                             node.clients(), setup.login().protocol().endsWith("SSL")))
                     .isFalse();
         }
-        assertThat(visitor.mayCreateTopic(nodes.get(0).controller(), true)).isFalse();
+        boolean hasTls =
+                setup.install() != Install.CHART || setup.login().protocol().endsWith("SSL");
+        assertThat(visitor.mayCreateTopic(nodes.get(0).controller(), hasTls)).isFalse();
+        if (setup.install() == Install.CHART) {
+            CommandRun inPod = CommandRun.of(
+                    "why",
+                    "--bootstrap-server=" + client.get("bootstrap.servers"),
+                    "--command-config=" + pod(1).clientFile());
+            assertThat(inPod.exitCode()).as(inPod.out() + inPod.err()).isZero();
+        }
     }
 
     private void assertRefused(HttpClient visitor, Node node, List<String[]> routes, String authorization)
@@ -226,7 +241,7 @@ class StrangersIT {
         }
     }
 
-    private void start(Setup setup, int id) throws IOException {
+    private void start(Setup setup, int id) throws IOException, InterruptedException {
         Map<String, String> settings = settings(setup, id);
         BrokerConfig config = switch (setup.install()) {
             case FILE -> BrokerConfig.load(write("given", settings), Map.of());
@@ -235,6 +250,7 @@ class StrangersIT {
             case IMAGE ->
                 ImageNode.of(new TestContainer(directory).read(Purpose.START, null, variables(settings)))
                         .config();
+            case CHART -> ofChart(setup.login(), settings, id);
         };
         List<String> format = new ArrayList<>(List.of(
                 "format",
@@ -249,6 +265,48 @@ class StrangersIT {
         assertThat(config.http().host()).isEqualTo("127.0.0.1");
         isHttps = config.http().isEncrypted();
         started.add(Broker.start(config, "a test", new StopRequest()));
+    }
+
+    private ChartPod pod(int id) {
+        return new ChartPod(directory.resolve("pod-" + id), id - 1);
+    }
+
+    /** Takes only those of the settings that the chart leaves to its user. */
+    private BrokerConfig ofChart(Login login, Map<String, String> settings, int id)
+            throws IOException, InterruptedException {
+        ChartPod pod = pod(id);
+        JsonObject values = JsonObject.of("nodes", 2, "controllers", 1, "clusterId", ProcessCluster.CLUSTER_ID);
+        values.put("monitoring", Map.of("podMonitor", true));
+        pod.mount("metrics/token", Files.readString(directory.resolve("token")));
+        if (login.protocol().endsWith("SSL")) {
+            values.put("tls", Map.of("secretName", "tls"));
+            String[] keyAndCertificate = Files.readString(owner.pem()).split("(?=-----BEGIN CERTIFICATE)", 2);
+            pod.mount("tls/tls.key", keyAndCertificate[0]);
+            pod.mount("tls/tls.crt", keyAndCertificate[1]);
+            pod.mount("tls/ca.crt", Files.readString(owner.trusted()));
+        }
+        if (!login.mechanism().isEmpty()) {
+            values.put("logins", Map.of("secretName", "logins"));
+            pod.mount("logins/node", "of-node");
+            pod.mount("logins/" + NAME, "secret");
+        }
+        Map<String, String> own = new HashMap<>(settings);
+        own.keySet()
+                .removeIf(
+                        name -> !name.matches(
+                                "ssl.(client|principal).*|(authorizer|super|allow|offsets|connection)\\..*|.*election.timeout.ms"));
+        return pod.config(
+                values.put("settings", own).encode(),
+                text -> onLoopback(text, id),
+                nodes.get(id - 1).http());
+    }
+
+    /** A listener without a host is one of the node with that id. */
+    private String onLoopback(String text, int id) {
+        return POD_ADDRESS.matcher(text).replaceAll(address -> {
+            Node node = nodes.get(address.group(1) == null ? id - 1 : Integer.parseInt(address.group(1)));
+            return "127.0.0.1:" + (address.group(2).equals("9092") ? node.clients() : node.controller());
+        });
     }
 
     private static List<String> variables(Map<String, String> settings) {
