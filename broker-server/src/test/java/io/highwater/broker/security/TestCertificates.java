@@ -42,14 +42,7 @@ public final class TestCertificates {
     public TestCertificates(Path directory) {
         this.directory = directory;
         this.authorityFile = directory.resolve("authority.pem");
-        try {
-            authority = certificate("authority", USUAL_DAYS)
-                    .setIsCertificateAuthority(true)
-                    .setKeyUsage(true, KeyUsage.keyCertSign)
-                    .buildSelfSigned();
-        } catch (Exception e) { // as the builder declares it
-            throw new IllegalStateException("no certificate for an authority", e);
-        }
+        this.authority = selfSigned(certificate("authority", USUAL_DAYS));
         write(authorityFile, authority.getCertificatePEM().getBytes(US_ASCII));
     }
 
@@ -70,6 +63,17 @@ public final class TestCertificates {
     /** A certificate that ends in so many days. */
     public TestCertificate endingIn(String name, int days) {
         return issue(name + "-" + days + "-days", name, LOCAL_HOST, days);
+    }
+
+    /** A certificate that ends then, to the second. */
+    public TestCertificate endingAt(String name, Instant end) {
+        return issue(name + "-short", certificate(name, USUAL_DAYS).notAfter(end), LOCAL_HOST);
+    }
+
+    /** Another certificate for the authority's key, as PEM, which ends then. */
+    public String authorityEndingAt(Instant end) {
+        return selfSigned(certificate("authority", USUAL_DAYS).notAfter(end).keyPair(authority.getKeyPair()))
+                .getCertificatePEM();
     }
 
     /** A certificate that is not valid yet. */
@@ -116,6 +120,16 @@ public final class TestCertificates {
             throw new IllegalStateException("no certificate " + file, e);
         }
         return issued;
+    }
+
+    private static X509Bundle selfSigned(CertificateBuilder builder) {
+        try {
+            return builder.setIsCertificateAuthority(true)
+                    .setKeyUsage(true, KeyUsage.keyCertSign)
+                    .buildSelfSigned();
+        } catch (Exception e) { // as the builder declares it
+            throw new IllegalStateException("no certificate for an authority", e);
+        }
     }
 
     private static CertificateBuilder certificate(String name, int days) {

@@ -26,21 +26,23 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** A stand-in for S3 on loopback, whose objects can be copied and put back, and whose requests a test can disturb. */
-final class MemoryBucket implements AutoCloseable {
+public final class MemoryBucket implements AutoCloseable {
     private static final String PATH = "/bucket/";
     private static final int KEYS_PER_PAGE = 20;
 
-    /** @param keyId of the login, which tells who has sent it */
-    record Request(String keyId, String method, String key) {
+    /** The id of its key tells who has sent it. */
+    public record Request(String keyId, String method, String key) {
         boolean changes() {
             return method.equals("PUT") || method.equals("DELETE");
         }
     }
 
-    enum Reaction {
+    public enum Reaction {
         SERVE,
         /** Refuses it as Ceph does when a bucket is full. */
         FULL,
+        /** Refuses it for its credentials, which have expired. */
+        EXPIRED,
         /** Neither does nor answers it. */
         HANG,
         /** Does it, and never answers. */
@@ -62,7 +64,7 @@ final class MemoryBucket implements AutoCloseable {
     }
 
     /** Called before each request is served, from several threads. */
-    interface Script {
+    public interface Script {
         Reaction on(Request request);
     }
 
@@ -90,7 +92,7 @@ final class MemoryBucket implements AutoCloseable {
     private volatile Script script = request -> Reaction.SERVE;
     private Consumer<Map<String, byte[]>> observer = changed -> {};
 
-    MemoryBucket() throws IOException {
+    public MemoryBucket() throws IOException {
         server = HttpServer.create(
                 new InetSocketAddress(
                         InetAddress.getLoopbackAddress(), Ports.free(1).get(0)),
@@ -100,15 +102,16 @@ final class MemoryBucket implements AutoCloseable {
         server.start();
     }
 
-    BackupCommands commandsOf(String keyId) {
-        return BackupCommands.ofBucket(
-                "s3://bucket/site?region=us-east-1&endpoint=http://127.0.0.1:"
-                        + server.getAddress().getPort(),
-                keyId,
-                "test-only");
+    public String address() {
+        return "s3://bucket/site?region=us-east-1&endpoint=http://127.0.0.1:"
+                + server.getAddress().getPort();
     }
 
-    void follow(Script next) {
+    BackupCommands commandsOf(String keyId) {
+        return BackupCommands.ofBucket(address(), keyId, "test-only");
+    }
+
+    public void follow(Script next) {
         script = next;
     }
 
@@ -156,6 +159,7 @@ final class MemoryBucket implements AutoCloseable {
         switch (reaction) {
             case SERVE -> send(exchange, serve(request, body, exchange));
             case FULL -> send(exchange, Response.error(403, "QuotaExceeded"));
+            case EXPIRED -> send(exchange, Response.error(400, "ExpiredToken"));
             case LOSE_ANSWER -> serve(request, body, exchange);
             case HANG -> {}
             case ERROR -> send(exchange, Response.error(500, "InternalError"));
