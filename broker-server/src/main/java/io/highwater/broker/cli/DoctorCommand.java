@@ -53,7 +53,7 @@ final class DoctorCommand extends Command {
         List<String> findings = report.problems();
         config.warnings().forEach(warning -> out.println("warning: " + warning));
         SecurityWarnings.of(config, Instant.now()).forEach(warning -> out.println("warning: " + warning));
-        UpgradeNotes.of(config).forEach(note -> out.println("note: unlike in 0.9, " + note));
+        UpgradeNotes.of(config).forEach(note -> out.println("note: before an upgrade from 0.9: " + note));
         RootWarning.of(node.file.value(), config.logDirs()).ifPresent(out::println);
         if (opensJmxWithoutLogin(System.getenv())) {
             out.println("warning: JMX_PORT or KAFKA_JMX_PORT opens JMX on all interfaces without a login: unset it, or"

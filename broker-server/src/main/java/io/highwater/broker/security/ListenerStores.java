@@ -11,8 +11,11 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedKeyManager;
@@ -60,6 +63,19 @@ public final class ListenerStores {
         } catch (KafkaException e) {
             throw StoreFailure.explained(e, configs);
         }
+    }
+
+    /** The certificates of the truststore; none if the JDK's are trusted. */
+    Set<Certificate> authorities() {
+        Set<Certificate> all = new HashSet<>();
+        try {
+            for (String alias : trusted == null ? List.<String>of() : Collections.list(trusted.aliases())) {
+                all.add(Objects.requireNonNull(trusted).getCertificate(alias));
+            }
+        } catch (KeyStoreException e) {
+            throw new IllegalStateException("the store was loaded before", e);
+        }
+        return all;
     }
 
     /** @throws ConfigException if a private key is that of another certificate */

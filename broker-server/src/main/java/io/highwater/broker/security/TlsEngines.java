@@ -9,6 +9,7 @@ import io.netty.handler.ssl.SslHandler;
 import java.io.File;
 import java.security.KeyStore;
 import java.security.KeyStoreException;
+import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -18,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -255,7 +257,13 @@ public final class TlsEngines implements AutoCloseable {
             return false;
         }
         checkStores(next);
-        factory.validateReconfiguration(newConfigs);
+        try {
+            factory.validateReconfiguration(newConfigs);
+        } catch (ConfigException e) {
+            if (!isFailedHandshake(e) || !addsAuthority(next)) {
+                throw e;
+            }
+        }
         Engines replacement = engines(next);
         Instant start = start(replacement.factory);
         if (start.isAfter(now)) {
@@ -269,6 +277,25 @@ public final class TlsEngines implements AutoCloseable {
         }
         use(replacement, next);
         return true;
+    }
+
+    /** Kafka compares the names first, and then tries a handshake between old and new stores. It gives no cause. */
+    private static boolean isFailedHandshake(ConfigException refusal) {
+        return String.valueOf(refusal.getMessage()).contains("javax.net.ssl.");
+    }
+
+    /**
+     * Kafka would accept such a truststore alone, and then a certificate of the added authority. With files, the user
+     * cannot go back to take these two steps, because the old certificate has been overwritten.
+     */
+    private boolean addsAuthority(Map<String, Object> next) {
+        ListenerStores old = current.stores;
+        if (old == null) {
+            return false;
+        }
+        Set<Certificate> before = old.authorities();
+        Set<Certificate> after = ListenerStores.read(next).authorities();
+        return !before.isEmpty() && after.containsAll(before) && after.size() > before.size();
     }
 
     /** As {@link #update}, for stores that the listener has accepted: it does not matter how they differ from these. */

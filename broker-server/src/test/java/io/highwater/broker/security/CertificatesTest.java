@@ -38,6 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class CertificatesTest {
@@ -258,6 +259,24 @@ class CertificatesTest {
         Files.move(away, file);
         look();
         assertThat(certificates.refused()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"broker, true, true", "broker, false, false", "other, true, false"})
+    void aCertificateThatCameBeforeItsAuthorityIsUsedOnceTheTruststoreHasBoth(
+            String name, boolean keepsOldAuthority, boolean isAccepted) throws IOException {
+        List<X509Certificate> first = engines.chains();
+        TestCertificates next = new TestCertificates(Files.createDirectory(directory.resolve("next")));
+        renewWith(next.issue(name));
+        assertThat(certificates.refused()).hasSize(1);
+
+        String old = keepsOldAuthority ? Files.readString(broker.trusted()) : "";
+        Path both = Files.writeString(directory.resolve("both.pem"), old + Files.readString(next.authority()));
+        Files.move(both, broker.trusted(), StandardCopyOption.REPLACE_EXISTING);
+        look();
+
+        assertThat(certificates.refused()).hasSize(isAccepted ? 0 : 1);
+        assertThat(engines.chains().equals(first)).isEqualTo(!isAccepted);
     }
 
     private void renewWith(TestCertificate next) throws IOException {
