@@ -15,9 +15,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Lists the routes of {@code highwater testkit} and the fields of their bodies, from its own description. */
 final class KitRoutes {
-    /** Recorded from 0.6 on. */
-    static final String FILE = "kit-routes.txt";
-
     private static final String SCHEMA = "/content/application~1json/schema";
 
     private final Set<String> lines = new TreeSet<>();

@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -37,10 +36,6 @@ final class QueueAndTier {
     private static final List<String> VALUES = List.of("done", UNFINISHED, "done too");
 
     private QueueAndTier() {}
-
-    static boolean isOffered(Set<String> commands) {
-        return commands.stream().anyMatch(line -> line.startsWith("api broker ShareFetch "));
-    }
 
     static Map<String, String> settings(Path store) {
         return Map.of(

@@ -1,14 +1,9 @@
 package io.highwater.itests.released;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** What {@link ReleaseRecorder} has saved of one release. */
@@ -29,13 +24,7 @@ record Release(String name) {
 
     /** Those from 0.5 on, which also have transactional ids in doubt. */
     static List<Release> withBackups() throws IOException {
-        List<Release> found = new ArrayList<>();
-        for (Release release : all()) {
-            if (StoredBackups.isOffered(release.commands())) {
-                found.add(release);
-            }
-        }
-        return found;
+        return all().stream().filter(release -> release.has("backups.zip")).toList();
     }
 
     /** Those from 0.6 on. */
@@ -50,34 +39,17 @@ record Release(String name) {
                 .toList();
     }
 
+    /** Whether its data have an {@link UnfinishedDrain}, as from 0.4 on. */
+    boolean hasDrain() throws IOException {
+        return Files.readAllLines(file("stopped.txt")).stream().anyMatch(line -> line.startsWith("move "));
+    }
+
     boolean has(String file) {
         return Files.exists(file(file));
     }
 
     Path file(String file) {
         return FOLDER.resolve(name).resolve(file);
-    }
-
-    Set<String> commands() throws IOException {
-        return Set.copyOf(Files.readAllLines(file("commands.txt")));
-    }
-
-    /** The lines of a file in all releases, without those that a later release has replaced. */
-    static Set<String> promised(String file) throws IOException {
-        Set<String> promised = new TreeSet<>();
-        for (Release release : all()) {
-            if (file.equals(KitRoutes.FILE) && !release.has(file)) {
-                continue;
-            }
-            Set<String> lines = new TreeSet<>(Files.readAllLines(release.file(file)));
-            Path replaced = release.file("replaced.txt");
-            if (Files.exists(replaced)) {
-                Files.readAllLines(replaced).forEach(lines::remove);
-            }
-            promised.addAll(lines);
-        }
-        assertThat(promised).as(file).isNotEmpty();
-        return promised;
     }
 
     @Override

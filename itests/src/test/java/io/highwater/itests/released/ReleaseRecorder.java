@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,19 +23,16 @@ class ReleaseRecorder {
         Build build = Build.at(home);
         Release release = new Release(home.getFileName().toString());
         Files.createDirectories(release.file(""));
-        Set<String> commands = CommandLine.of(build, directory);
-        boolean allFeatures = commands.stream().anyMatch(line -> line.startsWith("api broker EndTxn "));
-        boolean hasTier = QueueAndTier.isOffered(commands);
-        boolean hasSearch = commands.contains("lesson command up"); // both came with 0.6
+        recordData(build, release, false);
+        recordData(build, release, true);
+    }
 
-        Files.write(release.file("commands.txt"), commands);
-        Files.write(release.file("signatures.txt"), Signatures.of(build));
-        Files.write(
-                release.file("running.txt"),
-                shortened(RunningSurface.of(
-                        build, directory, allFeatures, hasTier, UnfinishedDrain.isOffered(commands), hasSearch)));
-        recordData(build, release, allFeatures, hasTier, false);
-        recordData(build, release, allFeatures, hasTier, true);
+    @Test
+    void recordSurface() throws Exception {
+        Build build = Build.at(home());
+        Surface.record(Surface.COMMANDS, CommandLine.of(build, directory), home());
+        Surface.record(Surface.SIGNATURES, Signatures.of(build), home());
+        Surface.record(Surface.RUNNING, RunningSurface.of(build, directory), home());
     }
 
     @Test
@@ -50,16 +46,13 @@ class ReleaseRecorder {
         Build build = Build.at(home());
         Release release = new Release(home().getFileName().toString());
         Path folder = Files.createDirectories(release.file(""));
-        Files.write(release.file("backup-fields.txt"), shortened(StoredBackups.record(build, folder, directory)));
+        Surface.record(Surface.BACKUPS, StoredBackups.record(build, folder, directory), home());
         IdsInDoubt.record(build, release, directory.resolve("doubted"));
     }
 
     @Test
     void recordKitRoutes() throws Exception {
-        Build build = Build.at(home());
-        Release release = new Release(home().getFileName().toString());
-        Files.createDirectories(release.file(""));
-        Files.write(release.file(KitRoutes.FILE), KitRoutes.of(build, directory));
+        Surface.record(Surface.KIT_ROUTES, KitRoutes.of(Build.at(home()), directory), home());
     }
 
     @Test
@@ -75,38 +68,27 @@ class ReleaseRecorder {
                 .toRealPath();
     }
 
-    /** A field with its type needs no line without one. */
-    private static Set<String> shortened(Set<String> lines) {
-        Set<String> kept = new TreeSet<>(lines);
-        lines.forEach(line -> kept.remove(line.substring(0, line.lastIndexOf(' '))));
-        return kept;
-    }
-
     /** The killed node continues with the data of the stopped one. */
-    private void recordData(Build build, Release release, boolean allFeatures, boolean hasTier, boolean kill)
-            throws Exception {
+    private void recordData(Build build, Release release, boolean kill) throws Exception {
         String name = kill ? "killed" : "stopped";
         Path store = directory.resolve("stored-objects");
-        boolean hasDrain = UnfinishedDrain.isOffered(release.commands());
         CommandLine commands = new CommandLine(build, directory);
-        Map<String, String> more = hasTier ? QueueAndTier.settings(store) : Map.of();
+        Map<String, String> more = QueueAndTier.settings(store);
         BuildCluster cluster = new BuildCluster(build, directory.resolve("stored"));
         NodeProcess node = cluster.node(1);
         try (cluster;
-                Workload workload = new Workload(cluster.startFirst(more).address(), allFeatures, hasTier)) {
+                Workload workload = new Workload(cluster.startFirst(more).address())) {
             if (!kill) {
                 workload.create();
             }
             workload.write(kill ? 2 : 1);
-            if (hasDrain && !kill) {
+            if (!kill) {
                 // Without the store, so that only broker 1 has a claim there.
                 UnfinishedDrain.leave(node, cluster.startBroker(Map.of()), workload.admin(), commands);
             }
-            Set<String> content = StoredContent.of(node.address(), allFeatures);
-            if (hasDrain) {
-                content.addAll(UnfinishedDrain.status(node.address(), commands));
-                assertThat(content).anyMatch(line -> line.startsWith("move "));
-            }
+            Set<String> content = StoredContent.of(node.address());
+            content.addAll(UnfinishedDrain.status(node.address(), commands));
+            assertThat(content).anyMatch(line -> line.startsWith("move "));
             assertThat(content).anyMatch(line -> line.startsWith("record orders"));
             Files.write(release.file(name + ".txt"), content);
             if (!kill) {
@@ -114,8 +96,6 @@ class ReleaseRecorder {
             }
         }
         Archives.pack(node.data(), release.file(name + ".zip"));
-        if (hasTier) {
-            Archives.pack(store, release.file(name + "-store.zip"));
-        }
+        Archives.pack(store, release.file(name + "-store.zip"));
     }
 }

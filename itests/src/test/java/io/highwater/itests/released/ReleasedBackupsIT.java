@@ -82,7 +82,7 @@ class ReleasedBackupsIT {
             }
             String address = cluster.startFirst(Map.of()).address();
 
-            assertThat(StoredContent.of(address, true))
+            assertThat(StoredContent.of(address))
                     .filteredOn(line -> !line.contains(RestoredCluster.SUSPENDED_PREFIX))
                     // From 0.10 on, a restore suspends compaction too.
                     .filteredOn(line -> !line.contains(".lag.ms " + Suspension.valueOf("min.compaction.lag.ms")))
@@ -92,7 +92,7 @@ class ReleasedBackupsIT {
                                     .toList());
             assertThat(Clients.readCommittedValues(address, "transfers")).containsExactly("committed-1", "committed-2");
             // From 0.6 on, the restored topics themselves say what is to be switched on again.
-            boolean needsBackup = !release.commands().contains("restore flag --skip-corrupt");
+            boolean needsBackup = !Release.withPowerLoss().contains(release);
             CommandRun finish = needsBackup
                     ? CommandRun.of("restore", id, "--finish", "--json", "-c", file, "--bootstrap-server", address)
                     : CommandRun.of("restore", "--finish", "--json", "--bootstrap-server", address);

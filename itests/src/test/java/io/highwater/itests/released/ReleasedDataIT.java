@@ -45,14 +45,14 @@ class ReleasedDataIT {
                 QueueAndTier.unpackStore(release, end, store);
                 cluster.node(1).addSettings(QueueAndTier.settings(store));
             }
-            boolean hasDrain = UnfinishedDrain.isOffered(release.commands());
+            boolean hasDrain = release.hasDrain();
             Path claim = QueueAndTier.claim(store);
             long claimed = hasDrain ? QueueAndTier.countOf(claim) : 0;
 
             String address =
                     cluster.startFirst(Map.of("highwater.http.port", "-1")).address();
 
-            Set<String> content = StoredContent.of(address, true);
+            Set<String> content = StoredContent.of(address);
             if (hasDrain) {
                 eventually().alias("the broker continues its claim").until(() -> QueueAndTier.countOf(claim) > claimed);
                 content.addAll(UnfinishedDrain.status(address, new CommandLine(Build.current(), scratch)));

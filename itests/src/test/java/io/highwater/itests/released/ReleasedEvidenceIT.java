@@ -35,7 +35,7 @@ class ReleasedEvidenceIT {
     static List<Arguments> directories() throws IOException {
         List<Arguments> all = new ArrayList<>();
         for (Release release : Release.all()) {
-            if (UnfinishedDrain.isOffered(release.commands())) {
+            if (release.hasDrain()) {
                 Release.ENDS.forEach(end -> all.add(Arguments.of(release, end)));
             }
         }

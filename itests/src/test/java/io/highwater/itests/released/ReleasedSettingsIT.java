@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatNoException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,7 +23,7 @@ class ReleasedSettingsIT {
         Map<List<String>, Path> files = new LinkedHashMap<>();
         for (Release release : Release.all()) {
             for (Path file : SettingsFiles.of(release)) {
-                files.putIfAbsent(promisedLines(file), file);
+                files.putIfAbsent(Files.readAllLines(file), file);
             }
         }
         return files.values();
@@ -33,18 +32,9 @@ class ReleasedSettingsIT {
     @ParameterizedTest
     @MethodSource("files")
     void itStarts(Path file, @TempDir Path directory) throws IOException {
-        List<String> lines = promisedLines(file);
+        List<String> lines = Files.readAllLines(file);
 
         assertThat(lines).isNotEmpty();
         assertThatNoException().isThrownBy(() -> new SettingsTrial(directory).startAndKill(lines));
-    }
-
-    private static List<String> promisedLines(Path file) throws IOException {
-        List<String> lines = new ArrayList<>(Files.readAllLines(file));
-        Path replaced = file.resolveSibling("../replaced.txt");
-        if (Files.exists(replaced)) {
-            lines.removeAll(Files.readAllLines(replaced));
-        }
-        return lines;
     }
 }

@@ -6,7 +6,6 @@ import io.highwater.broker.inspection.LeaderState;
 import io.highwater.broker.observe.http.Json;
 import io.highwater.broker.observe.why.WhyReport;
 import io.highwater.console.view.PartitionReport;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -16,7 +15,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A program that was written for a release finds all that it uses. */
+/** A program that follows the user docs of the last release finds all that it uses. */
 @Tag("long")
 class ReleasedSurfaceIT {
     private static final String ONLY_ON_LINUX = "metric process_(\\w*memory_|threads).*";
@@ -26,35 +25,32 @@ class ReleasedSurfaceIT {
 
     @Test
     void signaturesRemain() throws Exception {
-        assertNoneIsGone(Release.promised("signatures.txt"), Signatures.of(Build.current()));
+        assertNoneIsGone(Surface.promised(Surface.SIGNATURES), Signatures.of(Build.current()));
     }
 
     @Test
     void commandsFlagsAndApiVersionsRemain() throws Exception {
-        assertNoneIsGone(Release.promised("commands.txt"), CommandLine.of(Build.current(), directory));
+        assertNoneIsGone(Surface.promised(Surface.COMMANDS), CommandLine.of(Build.current(), directory));
     }
 
     @Test
     @EnabledOnOs(value = OS.LINUX, disabledReason = "some series come from /proc")
     void settingsRoutesFieldsAndMetricsRemain() throws Exception {
-        Set<String> promised = Release.promised("running.txt");
+        Set<String> promised = Surface.promised(Surface.RUNNING);
         promised.removeIf(line -> !OS.LINUX.isCurrentOs() && line.matches(ONLY_ON_LINUX));
         promised.remove("field /api/why .gaps[] String"); // see below
 
-        assertNoneIsGone(promised, RunningSurface.of(Build.current(), directory, true, true, true, true));
+        assertNoneIsGone(promised, RunningSurface.of(Build.current(), directory));
     }
 
     @Test
     void theRoutesAndFieldsOfTheTestKitRemain() throws Exception {
-        assertNoneIsGone(Release.promised(KitRoutes.FILE), KitRoutes.of(Build.current(), directory));
+        assertNoneIsGone(Surface.promised(Surface.KIT_ROUTES), KitRoutes.of(Build.current(), directory));
     }
 
     @Test
     void theFieldsAndMetricsOfBackupsRemain(@TempDir Path archives) throws Exception {
-        Set<String> offered = StoredBackups.record(Build.current(), archives, directory);
-        for (Release release : Release.withBackups()) {
-            assertNoneIsGone(Set.copyOf(Files.readAllLines(release.file("backup-fields.txt"))), offered);
-        }
+        assertNoneIsGone(Surface.promised(Surface.BACKUPS), StoredBackups.record(Build.current(), archives, directory));
     }
 
     /** A running cluster shows these only for a moment. */
@@ -77,7 +73,10 @@ class ReleasedSurfaceIT {
         List<String> gone =
                 promised.stream().filter(line -> !offered.contains(line)).toList();
         assertThat(gone)
-                .withFailMessage("released, but gone (deprecate and forward instead):%n%s", String.join("\n", gone))
+                .withFailMessage(
+                        "Documented in the last release, but gone. Bring it back, or if users gain, put the upgrade step into"
+                                + " CHANGELOG.md and delete the line:%n%s",
+                        String.join("\n", gone))
                 .isEmpty();
     }
 }

@@ -59,18 +59,9 @@ final class RunningSurface {
     private static final List<String> REFUSED_FORMS_AND_TIMES =
             List.of("?as=x", "?as=shown&case=x", "?from=time&since=x", "?until=x", "?until=now&zone=x", "/0/0?part=x");
 
-    /** A setting that came with 0.7, as the routes of {@link #addShownRecordsAndNotes} did. */
-    private static final String SINCE_0_7 = "setting BROKER highwater.group.fast.rebalance.enable BOOLEAN";
-
-    private static final String LOCAL_V1 = """
-        {"replicas":[{"topic":"copied","partitions":[0],"known":[0]}],"watermarks":[{"topic":"orders","partition":0}],
-         "step":{"verb":"look","follower":-1},""";
-
-    private static final String LOCAL_V2 = """
+    private static final String LOCAL = """
         {"replicas":[{"topic":"copied","partition":0},{"topic":"transfers","partition":0},{"topic":"none","partition":0}],
-         "transactions":true,""";
-
-    private static final String LOCAL_BOTH = """
+         "transactions":true,
         "positions":[{"topic":"orders","partition":0,"offset":0}],"isrChanges":{"broker":-1},"groups":true,"acks":true,
         "events":{"partition":{"topic":"orders","partition":0},"sinceNumber":0,"limit":10}}""";
 
@@ -82,13 +73,11 @@ final class RunningSurface {
         this.leader = leader;
     }
 
-    static Set<String> of(
-            Build build, Path directory, boolean allFeatures, boolean hasTier, boolean hasDrain, boolean hasSearch)
-            throws Exception {
-        Map<String, String> more = hasTier ? QueueAndTier.settings(directory.resolve("store")) : Map.of();
+    static Set<String> of(Build build, Path directory) throws Exception {
+        Map<String, String> more = QueueAndTier.settings(directory.resolve("store"));
         try (BuildCluster cluster = new BuildCluster(build, directory);
                 Workload workload =
-                        new Workload(cluster.startFirstAsProcess(more).address(), allFeatures, hasTier)) {
+                        new Workload(cluster.startFirstAsProcess(more).address())) {
             NodeProcess leader = cluster.node(1);
             RunningSurface surface = new RunningSurface(leader);
             surface.get("/metrics"); // some meters count from the first scrape on
@@ -102,23 +91,15 @@ final class RunningSurface {
                         .all()
                         .get();
                 surface.whileAWriteWaits(follower);
-                if (hasDrain) {
-                    surface.addRecordsUsageAndPlans(new CommandLine(build, directory));
-                }
-                if (hasSearch) {
-                    surface.addSearchAndTopicSettings();
-                }
-                if (surface.lines.contains(SINCE_0_7)) {
-                    surface.addShownRecordsAndNotes();
-                }
+                surface.addRecordsUsageAndPlans(new CommandLine(build, directory));
+                surface.addSearchAndTopicSettings();
+                surface.addShownRecordsAndNotes();
                 follower.stop();
             }
             surface.withoutTheFollower();
-            if (hasTier) {
-                surface.get("/api/partitions/" + QueueAndTier.TIERED + "/0");
-                surface.get("/api/why?topic=copied");
-                surface.get("/api/why?group=classic-readers");
-            }
+            surface.get("/api/partitions/" + QueueAndTier.TIERED + "/0");
+            surface.get("/api/why?topic=copied");
+            surface.get("/api/why?group=classic-readers");
             return surface.lines;
         }
     }
@@ -220,8 +201,7 @@ final class RunningSurface {
         for (String path : PATHS) {
             get(path);
         }
-        http.post(leader.http("/api/local"), LOCAL_V1 + LOCAL_BOTH);
-        http.post(leader.http("/api/local"), LOCAL_V2 + LOCAL_BOTH);
+        http.post(leader.http("/api/local"), LOCAL);
     }
 
     private String get(String path) throws Exception {

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * kit's artefacts and system properties.
  */
 final class Signatures {
-    /** The classes for embedding, and the broker's types in the test kit's API. An older release may lack some. */
+    /** The classes for embedding, and the broker's types in the test kit's API. The last release may lack some. */
     private static final List<String> BROKER_CLASSES = List.of(
             "broker.boot.Broker",
             "broker.boot.HighwaterMain",

@@ -50,10 +50,6 @@ final class StoredBackups {
         this.scratch = scratch;
     }
 
-    static boolean isOffered(Set<String> commands) {
-        return commands.contains("command backup");
-    }
-
     /** Writes the files into {@code archives}, and returns the fields and metrics. Needs a build of 0.7 or later. */
     static Set<String> record(Build build, Path archives, Path scratch) throws Exception {
         StoredBackups backups = new StoredBackups(build, archives, scratch);
@@ -87,9 +83,7 @@ final class StoredBackups {
     /** The settings of the restored topic, once the broker knows that its mark is gone. */
     static List<String> finishedCopy(String address) {
         return BuildCluster.eventually()
-                .until(
-                        () -> StoredContent.of(address, true),
-                        all -> !all.toString().contains(TopicRestoreMark.SETTING))
+                .until(() -> StoredContent.of(address), all -> !all.toString().contains(TopicRestoreMark.SETTING))
                 .stream()
                 .filter(line -> line.contains(" copy"))
                 .toList();
@@ -100,7 +94,7 @@ final class StoredBackups {
         try (BuildCluster cluster = cluster(build, scratch, "original")) {
             NodeProcess node = cluster.startFirst(Map.of());
             for (int round = 1; round <= 2; round++) {
-                try (Workload workload = new Workload(node.address(), true, true)) {
+                try (Workload workload = new Workload(node.address())) {
                     if (round == 1) {
                         workload.create();
                     }
@@ -131,7 +125,7 @@ final class StoredBackups {
             Archives.pack(node.data(), archives.resolve(RESTORED));
             Files.write(
                     archives.resolve(CONTENT),
-                    StoredContent.of(cluster.startFirst(Map.of()).address(), true));
+                    StoredContent.of(cluster.startFirst(Map.of()).address()));
             run("restore --finish", id, "-c", file, "--bootstrap-server", node.address());
             run("restore --topics", "orders", id, "--as", "copy", "-c", file, "--bootstrap-server", node.address());
             // The first upload creates the store, some time after the restore has switched tiering on again.

@@ -31,16 +31,14 @@ final class StoredContent {
         this.admin = admin;
     }
 
-    static Set<String> of(String address, boolean allFeatures) throws Exception {
+    static Set<String> of(String address) throws Exception {
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", address))) {
             StoredContent content = new StoredContent(address, admin);
             content.addTopics();
             content.addSettings(new ConfigResource(ConfigResource.Type.BROKER, "1"));
             content.addGroups();
-            if (allFeatures) {
-                content.addTransactionsAndQuotas();
-                content.addReassignments();
-            }
+            content.addTransactionsAndQuotas();
+            content.addReassignments();
             return content.lines;
         }
     }

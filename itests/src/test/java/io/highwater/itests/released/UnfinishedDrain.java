@@ -19,10 +19,6 @@ final class UnfinishedDrain {
 
     private UnfinishedDrain() {}
 
-    static boolean isOffered(Set<String> commands) {
-        return commands.contains("command drain");
-    }
-
     /** Broker 2 holds the fetches of the move until it is killed, so the move can never end. */
     static void leave(NodeProcess staying, NodeProcess drained, Admin admin, CommandLine commands) throws Exception {
         String address = staying.address();

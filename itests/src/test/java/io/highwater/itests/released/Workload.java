@@ -29,18 +29,11 @@ final class Workload implements AutoCloseable {
     private final String address;
     private final Admin admin;
 
-    /** Release 151b9bd has neither transactions nor compaction nor quotas. */
-    private final boolean allFeatures;
-
-    private final boolean hasTier;
-
     /** Has an open transaction. */
     private @Nullable KafkaProducer<String, String> teller;
 
-    Workload(String address, boolean allFeatures, boolean hasTier) {
-        this.hasTier = hasTier;
+    Workload(String address) {
         this.address = address;
-        this.allFeatures = allFeatures;
         this.admin = Admin.create(Map.of("bootstrap.servers", address));
     }
 
@@ -65,18 +58,14 @@ final class Workload implements AutoCloseable {
                 .get();
         admin.deleteTopics(List.of("deleted")).all().get();
         set("", "log.cleaner.min.cleanable.ratio", "0.4");
-        if (hasTier) {
-            QueueAndTier.create(admin);
-        }
-        if (allFeatures) {
-            admin.alterClientQuotas(List.of(new ClientQuotaAlteration(
-                            new ClientQuotaEntity(Map.of(ClientQuotaEntity.CLIENT_ID, "shop")),
-                            Stream.of("producer_byte_rate", "consumer_byte_rate", "request_percentage")
-                                    .map(name -> new ClientQuotaAlteration.Op(name, 1e6))
-                                    .toList())))
-                    .all()
-                    .get();
-        }
+        QueueAndTier.create(admin);
+        admin.alterClientQuotas(List.of(new ClientQuotaAlteration(
+                        new ClientQuotaEntity(Map.of(ClientQuotaEntity.CLIENT_ID, "shop")),
+                        Stream.of("producer_byte_rate", "consumer_byte_rate", "request_percentage")
+                                .map(name -> new ClientQuotaAlteration.Op(name, 1e6))
+                                .toList())))
+                .all()
+                .get();
     }
 
     /** @param round from 1 */
@@ -103,17 +92,13 @@ final class Workload implements AutoCloseable {
         }
         commit("classic", round);
         commit("consumer", round);
-        if (hasTier) {
-            QueueAndTier.write(address, admin, round);
-        }
-        if (allFeatures) {
-            transactions(round);
-            eventually()
-                    .alias("compaction")
-                    .until(() -> Clients.readAll(address, "prices", Map.of("fetch.max.wait.ms", "10")).stream()
-                            .noneMatch(price -> price.key().equals("changed")
-                                    && price.value().equals("none-" + round)));
-        }
+        QueueAndTier.write(address, admin, round);
+        transactions(round);
+        eventually()
+                .alias("compaction")
+                .until(() -> Clients.readAll(address, "prices", Map.of("fetch.max.wait.ms", "10")).stream()
+                        .noneMatch(price ->
+                                price.key().equals("changed") && price.value().equals("none-" + round)));
     }
 
     private void set(String broker, String name, String value) throws Exception {
