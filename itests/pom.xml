@@ -148,13 +148,6 @@
 
   <profiles>
     <profile>
-      <!-- Deprecated: use -Plong. Adds the long tests of this module, which include those with Prometheus. -->
-      <id>prometheus</id>
-      <properties>
-        <test.skipped.tag />
-      </properties>
-    </profile>
-    <profile>
       <id>takeover</id>
       <properties>
         <test.quiet>false</test.quiet>

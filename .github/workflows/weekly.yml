@@ -19,13 +19,13 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage: [all-lint, older-backups, all-samples, all-packages, dashboards, sweeps, mutation, older-kafka, applications,
+        stage: [all-lint, all-samples, all-packages, dashboards, sweeps, mutation, older-kafka, applications,
                 takeover, upgrade, foreign, coverage, measure, fuzz, soak, lifecycle, java-25, windows]
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
       - uses: actions/checkout@v7
         with:
           persist-credentials: false
-          fetch-depth: 0 # three stages build an older release
+          fetch-depth: 0 # two stages build an older release
       - uses: ./.github/actions/set-up
       - run: .ci/run ${{ matrix.stage }}

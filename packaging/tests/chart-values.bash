@@ -99,8 +99,6 @@ check_settings() {
     for values in 'externalAccess.addresses={a,b,c}' externalAccess.service.type=NodePort; do
         check "$values alone gets a note" prints 'have no effect' helm install kafka "$chart" --dry-run=client --set "$values"
     done
-    check 'values of release 0.4 give the same objects' renders_as_before "$chart"
-    check 'also without the newer defaults' renders_without_newer_defaults
 }
 
 check_refusals() {
@@ -163,7 +161,7 @@ check_backups() {
     check 'backups are daily, and do not overlap' prints '["0 2 * * *","Forbid"]' job_of "backup: {$store}" '[.schedule, .concurrencyPolicy]'
     check 'the schedule can be chosen' prints '"@hourly"' job_of "backup: {$store, schedule: '@hourly'}" .schedule
     check 'and its time zone' prints '"Etc/UTC"' job_of "backup: {$store, timeZone: Etc/UTC}" .timeZone
-    check 'a backup has a deadline, also with the values of 0.5' prints 43200 \
+    check 'a backup has a deadline, also if the values name none' prints 43200 \
         job_of "backup: {$store, activeDeadlineSeconds: null}" .jobTemplate.spec.activeDeadlineSeconds
     check 'its pod takes the usual values' prints '["b","d","high",{"limits":{"cpu":1}},["--wait","9"]]' job_of \
         "priorityClassName: high, backup: {$store, podLabels: {a: b}, podAnnotations: {c: d}, resources: {limits: {cpu: 1}}, extraArgs: [--wait, 9]}" \
@@ -194,38 +192,6 @@ check_backups() {
     refuses 'the same backup' "$new, backup: {$store, restore: latest}"
     refuses 'needs a clusterId' "$restore"
     check 'an upgrade does not restore' fails_with 'only for helm install' render "{$new, $restore}" --is-upgrade
-}
-
-# Without what each release changes, and without what Kubernetes may change in place and 0.4 lacks.
-comparable() {
-    as_json | jq -Sc '.metadata.namespace //= "default" | del(.spec.minReadySeconds)
-        | del(.spec.template.metadata.annotations["highwater.io/start.sh", "highwater.io/stop.sh"])' | sort
-}
-
-# Release 0.4 had no token for Prometheus, which check_scrapes covers.
-without_token() {
-    jq -c 'select(.kind != "Secret") | del(.. | objects | select(.name == "metrics-token"))
-        | del(.spec.podMetricsEndpoints[]?.authorization)
-        | (.. | strings) |= sub("highwater.http.metrics.token.file=[^\n]*\n"; "")'
-}
-
-# Each file of values in chart-0.4 has beside it what `comparable` made of it with the chart of that release.
-renders_as_before() { # CHART
-    local values
-    for values in "$tests"/chart-0.4/*.yaml; do
-        chart=$1 render "$(< "$values")" --set image.tag=own --kube-version 1.34.0 | comparable | without_token |
-            diff "${values%.yaml}.jsonl" - || return
-    done
-}
-
-# As with `helm upgrade --reuse-values`, which takes the defaults from the older chart.
-renders_without_newer_defaults() {
-    mkdir older
-    tar -x -C older -f "$chart"
-    sed -i -E '/^(minReadySeconds|backup|externalAccess|service|pod|containerSecurity|extraVolume|rackAwareness|topologySpread)/,/^($|#)/d' \
-        older/highwater/values.yaml
-    sed -i -E '/^(fullnameOverride|priorityClassName):/d' older/highwater/values.yaml
-    renders_as_before older/highwater
 }
 
 # The API server must take the objects, under the restricted policy for pods, and they must say what the values say.

@@ -20,7 +20,7 @@
 /**
  * UsageReport.
  * @typedef {{recordsIn: number, bytesIn: number, bytesOut: number}} Rates
- * @typedef {{name: string, records: number | null, bytes: number, replicatedBytes: number, rates: Rates | null}} TopicUsage
+ * @typedef {{name: string, records: number, bytes: number, replicatedBytes: number, rates: Rates | null}} TopicUsage
  * @typedef {{path: string, online: boolean, freeBytes: number, totalBytes: number, fullOf: string[]}} Directory
  * @typedef {{complete: boolean, brokers: {id: number, directories: Directory[], trouble: string | null}[], topics: TopicUsage[]}} Usage
  */

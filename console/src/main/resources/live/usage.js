@@ -26,7 +26,7 @@ export async function followUsage(onUsage, round = 0) {
  * @param {boolean} isComplete
  */
 export function topicLine(topic, isComplete) {
-  const parts = [...(topic.records === null ? [] : [count(topic.records, 'record')]), `${bytes(topic.bytes)}, ${bytes(topic.replicatedBytes)} with replicas`];
+  const parts = [count(topic.records, 'record'), `${bytes(topic.bytes)}, ${bytes(topic.replicatedBytes)} with replicas`];
   if (topic.rates !== null) {
     parts.push(`in ${rate(topic.rates.recordsIn)} records/s, ${bytes(topic.rates.bytesIn)}/s`, `out ${bytes(topic.rates.bytesOut)}/s`);
   }

@@ -9,13 +9,12 @@ import io.highwater.console.http.ApiRoutes;
 import io.highwater.console.http.HistoryRoute;
 import io.highwater.console.http.LivePage;
 import io.highwater.console.http.LiveStreams;
-import io.highwater.console.http.PeerSteps;
 import io.highwater.console.http.RecordsRoute;
 import io.highwater.console.http.SettingsRoute;
 import io.highwater.console.http.WhyRoute;
 import io.highwater.console.step.ClusterSteps;
-import io.highwater.console.step.StepCommand;
 import io.highwater.console.step.StepMode;
+import io.highwater.console.step.StepState;
 import io.highwater.console.view.ClusterView;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.TopicView;
@@ -33,7 +32,13 @@ public final class ConsoleAssembly implements ConsolePlugin {
                 ? new StepMode(
                         nodeId, id -> topicName(node.image().get(), id), node.lagCheck(), Clock.SYSTEM::monotonicMs)
                 : null;
-        ClusterSteps steps = new ClusterSteps(nodeId, stepMode, node.image(), new PeerSteps(node.peers())::run, thread);
+        ClusterSteps steps = new ClusterSteps(
+                nodeId,
+                stepMode,
+                node.image(),
+                (broker, command) -> node.peers()
+                        .post(broker, ApiRoutes.stepAtOneBroker(command), null, StepState.class, command.timeoutMs()),
+                thread);
         ClusterView view = new ClusterView(
                 node.status(),
                 node.peers(),
@@ -50,8 +55,7 @@ public final class ConsoleAssembly implements ConsolePlugin {
                         new HistoryRoute(node),
                         new ApiRoutes(view, steps, new LiveStreams(view, thread), thread),
                         new LivePage(thread)),
-                stepMode,
-                (verb, follower) -> steps.here(new StepCommand(verb, follower)));
+                stepMode);
     }
 
     private static @Nullable String topicName(ClusterImage image, Uuid id) {

@@ -191,17 +191,7 @@ final class AskedCluster {
         List<Integer> missed = unreachable.stream().sorted().toList();
         var health = new NodeHealth("WELL", false, hasQuorum() && !broker.fenced(), missed, missed, List.of());
         var node = new NodeFacts(
-                List.of(),
-                0,
-                List.of(),
-                NodeFacts.Refusals.NONE,
-                troubled,
-                List.of(),
-                false,
-                List.of(),
-                health,
-                refused.apply(id),
-                conditions.apply(id));
+                List.of(), 0, troubled, List.of(), false, List.of(), health, refused.apply(id), conditions.apply(id));
         GroupQuery query = request.groupFacts();
         List<GroupDetails> own = groups.stream()
                 .filter(each -> id == 1

@@ -2,11 +2,14 @@ package io.highwater.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.broker.inspection.Cause;
+import io.highwater.broker.inspection.Condition;
 import io.highwater.broker.inspection.GroupFacts;
 import io.highwater.broker.inspection.InspectionResponse;
 import io.highwater.broker.inspection.InspectionResponse.ReplicaAnswer;
 import io.highwater.broker.inspection.LeaderState;
 import io.highwater.broker.inspection.NodeFacts;
+import io.highwater.broker.inspection.NodeHealth;
 import io.highwater.broker.inspection.ReplicaState;
 import io.highwater.broker.inspection.journal.IsrHistory;
 import io.highwater.broker.inspection.journal.Journal;
@@ -29,7 +32,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Asked at a controller. Broker 3 has the only replica of a topic. */
 class WhyDisksTest {
     private List<NodeFacts.Directory> directories = List.of();
-    private List<String> stalled = List.of();
+    private List<Condition> conditions = List.of();
     private ClusterImage image = new ImageBuilder()
             .broker(TestImages.brokerWithHttp(3))
             .topic(TestImages.topic("orders", 1, 3))
@@ -59,9 +62,7 @@ class WhyDisksTest {
 
     @Test
     void whatFillsADiskIsNamedAlsoIfItsBrokerLeadsNothing() throws Exception {
-        directories = List.of(
-                new NodeFacts.Directory("/full", true, 0, 9, List.of("6 GiB of topic orders", "3 GiB of strays")),
-                new NodeFacts.Directory("/other", true, 5, 9, List.of()));
+        conditions = List.of(Condition.diskFull("/full", List.of("6 GiB of topic orders", "3 GiB of strays")));
 
         assertThat(whyWith(new ReplicaAnswer(null, "NOT_LEADER_OR_FOLLOWER")).findings())
                 .filteredOn(finding -> finding.cause().equals("DISK_FULL"))
@@ -70,13 +71,13 @@ class WhyDisksTest {
                         .contains("broker 3", "/full", "6 GiB of topic orders; 3 GiB of strays"));
     }
 
-    /** That release sends no conditions. */
     @Test
-    void allTroublesOfDisksAreNamedForABrokerOfRelease04() throws Exception {
-        stalled = List.of("the disk of log directory /slow crawls");
-        directories = List.of(
-                new NodeFacts.Directory("/full", true, 0, 9, List.of("9 GiB of strays")),
-                new NodeFacts.Directory("/gone", false, -1, -1, List.of()));
+    void allTroublesOfDisksAreNamed() throws Exception {
+        directories = List.of(new NodeFacts.Directory("/gone", false, -1, -1, List.of()));
+        conditions = List.of(
+                Condition.trouble(Cause.DISK_STALLED, "", "the disk of log directory /slow crawls", ""),
+                Condition.diskFull("/full", List.of("9 GiB of strays")),
+                Condition.directoryOffline("/gone"));
 
         assertThat(whyWith(new ReplicaAnswer(null, "NOT_LEADER_OR_FOLLOWER")).findings())
                 .extracting(finding -> finding.cause() + " " + finding.trouble())
@@ -152,19 +153,16 @@ class WhyDisksTest {
                         List.of(),
                         null)
                 .with(GroupFacts.none(true))
-                .withStalled(stalled)
                 .withNode(new NodeFacts(
                         directories,
                         replica.state() == null ? 1 : 0,
                         List.of(),
-                        NodeFacts.Refusals.NONE,
-                        List.of(),
                         List.of(),
                         false,
                         List.of(),
-                        null,
+                        new NodeHealth("WELL", false, true, List.of(), List.of(), List.of()),
                         new NodeFacts.RefusedClients(List.of(), List.of()),
-                        List.of())));
+                        conditions)));
         return new Inquiry(
                 new BrokerStatus(1, "cluster", new Journal(() -> 5), new IsrHistory(() -> 5)),
                 (broker, request) -> answer,

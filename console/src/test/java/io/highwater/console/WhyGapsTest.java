@@ -2,6 +2,7 @@ package io.highwater.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.broker.inspection.GroupFacts;
 import io.highwater.broker.inspection.InspectionRequest;
 import io.highwater.broker.inspection.InspectionResponse;
 import io.highwater.broker.inspection.journal.IsrHistory;
@@ -22,7 +23,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Asked at a controller. Broker 2 is a Kafka and coordinates all groups, 3 runs an older release, 4 is silent. */
+/** Asked at a controller. Broker 2 is a Kafka and coordinates all groups, 3 still starts, 4 is silent. */
 class WhyGapsTest {
     private final ClusterImage image = new ImageBuilder()
             .broker(TestImages.broker(2, false))
@@ -50,7 +51,7 @@ class WhyGapsTest {
         assertThat(report.gaps())
                 .satisfiesExactly(
                         gap -> assertThat(gap).contains("Broker 2 cannot be asked: it is a Kafka broker"),
-                        gap -> assertThat(gap).contains("Broker 3 runs an older release"),
+                        gap -> assertThat(gap).contains("Broker 3 is still starting"),
                         gap -> assertThat(gap).contains("Broker 4 seems to run, but could not be asked"));
     }
 
@@ -85,8 +86,17 @@ class WhyGapsTest {
         answer.complete(
                 broker.id() == 3
                         ? new InspectionResponse(
-                                List.of(), List.of(), null, List.of(), List.of(), List.of(), List.of(), null, List.of(),
-                                List.of(), null)
+                                List.of(),
+                                List.of(),
+                                null,
+                                List.of(),
+                                List.of(),
+                                List.of(),
+                                List.of(),
+                                GroupFacts.none(false),
+                                List.of(),
+                                List.of(),
+                                null)
                         : null);
         return answer;
     }

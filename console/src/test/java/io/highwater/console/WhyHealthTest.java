@@ -38,7 +38,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Asked at node 9. Broker 2 leads a partition that brokers 1 and 3 follow. A broker without a health runs release 0.4. */
+/** Asked at node 9. Broker 2 leads a partition that brokers 1 and 3 follow. */
 class WhyHealthTest {
     private final Map<Integer, NodeHealth> health = new HashMap<>();
     private final Set<Integer> fenced = new HashSet<>();
@@ -74,7 +74,7 @@ class WhyHealthTest {
     }
 
     @Test
-    void aFollowerOfAnOlderReleaseIsNamedByItsLeader() {
+    void aFollowerThatReportsNothingIsNamedByItsLeader() {
         health.put(2, new NodeHealth("WELL", false, true, List.of(), List.of(3), List.of()));
 
         assertThat(why()).containsExactly("- Broker 2 cannot reach broker 3, or gets no fetches from it.");
@@ -134,9 +134,13 @@ class WhyHealthTest {
     @Test
     void aVoterThatMissesTheRollCallIsSilentOnlyIfNothingElseSpeaksForIt() {
         voters = Stream.of(1, 2, 3).map(id -> new QuorumState.Voter(id, false)).toList();
-        health.put(2, own(WELL, false, true));
+        health.put(3, own(WELL, false, false));
 
-        assertThat(why()).singleElement().asString().startsWith("- Controller 3 does not answer: 2 of 3 voters");
+        assertThat(why())
+                .filteredOn(line -> line.contains("voters"))
+                .singleElement()
+                .asString()
+                .startsWith("- Controller 3 does not answer: 2 of 3 voters");
     }
 
     @Test
@@ -207,13 +211,11 @@ class WhyHealthTest {
         NodeFacts facts = new NodeFacts(
                 List.of(),
                 0,
-                List.of(),
-                NodeFacts.Refusals.NONE,
                 broker.id() == 2 ? troubled : List.of(),
                 List.of(),
                 false,
                 List.of(),
-                health.get(broker.id()),
+                health.getOrDefault(broker.id(), own(WELL, false, controller != QuorumState.NONE)),
                 new NodeFacts.RefusedClients(List.of(), List.of()),
                 broker.id() == 2 ? memory.shortages() : List.of());
         return silent.contains(broker.id())

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.highwater.broker.inspection.GroupFacts;
 import io.highwater.broker.inspection.InspectionResponse;
 import io.highwater.broker.inspection.NodeFacts;
+import io.highwater.broker.inspection.NodeHealth;
 import io.highwater.broker.inspection.journal.IsrHistory;
 import io.highwater.broker.inspection.journal.Journal;
 import io.highwater.broker.inspection.journal.RefusalCause;
@@ -118,14 +119,6 @@ class WhyRefusalsTest {
         }
     }
 
-    @Test
-    void aBrokerThatDoesNotCountRefusalsIsAGap() {
-        WhyReport report = cluster(why(null));
-
-        assertThat(report.gaps()).singleElement().asString().contains("Broker 3 runs an older release");
-        assertThat(report.summary()).doesNotContain("No trouble");
-    }
-
     /** One each second. */
     private static NodeFacts.RefusedClients refused(String cause, String api, String topic, int count, long agoMs) {
         long steadyMs = (count - 1) * 1_000L;
@@ -151,17 +144,15 @@ class WhyRefusalsTest {
         return why.topic(name, () -> false).toCompletableFuture().join();
     }
 
-    private static Inquiry why(NodeFacts.@Nullable RefusedClients refused) {
+    private static Inquiry why(NodeFacts.RefusedClients refused) {
         NodeFacts facts = new NodeFacts(
                 List.of(),
                 0,
                 List.of(),
-                NodeFacts.Refusals.NONE,
-                List.of(),
                 List.of(),
                 false,
                 List.of(),
-                null,
+                new NodeHealth("WELL", false, true, List.of(), List.of(), List.of()),
                 refused,
                 List.of());
         InspectionResponse answer = new InspectionResponse(

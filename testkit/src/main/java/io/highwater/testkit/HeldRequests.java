@@ -49,13 +49,8 @@ public final class HeldRequests implements Fault {
         return held.size();
     }
 
-    /**
-     * The held requests, the oldest first; do not change them. Only for {@code io.highwater:testkit}.
-     *
-     * @deprecated the one-jar test kit has Kafka's types under other names; use {@link #count}
-     */
-    @Deprecated
-    public synchronized List<ApiMessage> bodies() {
+    /** The held requests, the oldest first. Not public: the one-jar test kit has Kafka's types under other names. */
+    synchronized List<ApiMessage> bodies() {
         return held.stream().map(WaitingRequest::body).toList();
     }
 

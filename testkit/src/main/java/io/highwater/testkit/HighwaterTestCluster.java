@@ -18,7 +18,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -637,17 +636,6 @@ public final class HighwaterTestCluster implements AutoCloseable {
      */
     public <T extends AutoCloseable> T client(Class<T> type, Function<String, T> create) {
         return clients.get(type, () -> create.apply(bootstrapServers()));
-    }
-
-    /**
-     * The shared admin client. Only for {@code io.highwater:testkit}.
-     *
-     * @deprecated use {@link #client}
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public Admin admin() {
-        return client(Admin.class, servers -> Admin.create(Map.of("bootstrap.servers", servers)));
     }
 
     /** Ends every fault, stops all brokers, and deletes their data, unless its directory was given. */

@@ -95,28 +95,6 @@ public final class PartitionCondition {
                                         && state.highWatermark(id) == state.logEndOffset(state.leader())));
     }
 
-    /**
-     * The partition has a leader.
-     *
-     * @deprecated use {@link #hasLeader}
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public static PartitionCondition led() {
-        return hasLeader();
-    }
-
-    /**
-     * All replicas are in sync and equal.
-     *
-     * @deprecated use {@link #fullyReplicated}
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public static PartitionCondition whole() {
-        return fullyReplicated();
-    }
-
     private static boolean leads(PartitionState state) {
         ReplicaState leader = state.replica(state.leader());
         return leader != null && leader.leads() && leader.leaderEpoch() == state.leaderEpoch();

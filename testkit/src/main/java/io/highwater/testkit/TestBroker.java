@@ -23,7 +23,6 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -451,16 +450,6 @@ public final class TestBroker {
      */
     public RequestSelection requests(String api) {
         return new RequestSelection(List.of(faults), KafkaNames.api(api));
-    }
-
-    /**
-     * Selects requests of an API to this broker. Only for {@code io.highwater:testkit}.
-     *
-     * @deprecated use {@link #requests(String)}
-     */
-    @Deprecated
-    public Requests requests(ApiKeys api) {
-        return new Requests(requests(api.name()));
     }
 
     RequestFaults faults() {

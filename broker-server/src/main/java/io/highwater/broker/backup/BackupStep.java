@@ -12,13 +12,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the command asks of all brokers. It travels as the name of a setting in DescribeConfigs, to which Kafka and older
- * releases give an empty answer. A step that is asked again is not done again: the answer says how far it is.
+ * What the command asks of all brokers. It travels as the name of a setting in DescribeConfigs, to which Kafka
+ * gives an empty answer. A step that is asked again is not done again: the answer says how far it is.
  *
  * @param attemptId tells one attempt from another
  * @param brokers all that take part; the first does what only one must do
  * @param results of the steps before, of all brokers
- * @param options only with {@link Kind#OPEN}, and never from release 0.5
+ * @param options only with {@link Kind#OPEN}
  */
 public record BackupStep(
         Kind kind,

@@ -27,7 +27,6 @@ import io.highwater.broker.observe.http.HttpRoutes;
 import io.highwater.broker.observe.http.HttpSecurity;
 import io.highwater.broker.observe.http.InSyncRoute;
 import io.highwater.broker.observe.http.LocalRoute;
-import io.highwater.broker.observe.http.StepCommands;
 import io.highwater.broker.observe.http.WrongNode;
 import io.highwater.broker.observe.lint.LintWatch;
 import io.highwater.broker.observe.plugin.Console;
@@ -235,8 +234,7 @@ final class StatusAssembly {
     private List<HttpRoutes> routes(Supplier<@Nullable String> notReadyBecause) {
         List<HttpRoutes> routes = new ArrayList<>();
         routes.add(new WrongNode(status.clusterId(), status.nodeId()));
-        boolean knowsUsers = rights != null && rights.knowsUsers();
-        routes.add(new LocalRoute(status, knowsUsers ? StepCommands.REFUSED : console.steps(), thread));
+        routes.add(new LocalRoute(status, thread));
         routes.add(new InSyncRoute(status.nodeId(), node.controlPlane()::image, notReadyBecause));
         routes.addAll(console.routes());
         return routes;
@@ -280,7 +278,6 @@ final class StatusAssembly {
                 new NodeFactSource(
                         partitions,
                         readers,
-                        limit,
                         conditions,
                         node.network().refusals().counts(),
                         health,

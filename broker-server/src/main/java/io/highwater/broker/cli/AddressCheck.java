@@ -70,7 +70,7 @@ final class AddressCheck {
         return add(WhyCommand.ask(url, client, query), failed, null);
     }
 
-    /** No login goes to an address that only an answer over HTTP has named. Older releases name none. */
+    /** No login goes to an address that only an answer over HTTP has named. */
     static JsonObject withAllListeners(JsonObject report) {
         if (!(report.getValue("advertised") instanceof JsonObject advertised)) {
             return report;
@@ -143,11 +143,9 @@ final class AddressCheck {
                         < report.getJsonArray("findings").size()) {
             report.put("brief", brief);
         }
-        // Only a summary without trouble says that all is well. Release 0.8 has no description.
+        // Only a summary without trouble says that all is well.
         String summary = report.getString("summary");
-        summary = (WhyReport.OK.equals(report.getString("severity"))
-                        ? report.getString("description", summary)
-                        : summary)
+        summary = (WhyReport.OK.equals(report.getString("severity")) ? report.getString("description") : summary)
                 + " From this machine, "
                 + (failed.size() == 1 ? "1 advertised address does" : failed.size() + " advertised addresses do")
                 + " not work.";

@@ -193,7 +193,7 @@ final class BrokerHttp {
                             + (isEncrypted() ? "" : ". A password is sent to another machine only with https://");
         } else if (status == HttpURLConnection.HTTP_NOT_FOUND && !error.matches("there is no (group|topic) .*")) {
             error = base.getRawPath().isEmpty()
-                    ? base + " cannot say why: it is an older release, or runs without the console"
+                    ? base + " cannot say why: it runs without the console"
                     : base + " has no /api/why below it; try --url without " + base.getRawPath();
         }
         throw new StartRefusedException(error);

@@ -9,7 +9,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -379,39 +378,6 @@ public final class BrokerConfig {
     /** {@code highwater.http.*}. */
     public HttpConfig http() {
         return new HttpConfig(this);
-    }
-
-    /**
-     * See {@link HttpConfig#host}.
-     *
-     * @deprecated use {@link #http}
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public String httpHost() {
-        return http().host();
-    }
-
-    /**
-     * See {@link HttpConfig#port}.
-     *
-     * @deprecated use {@link #http}
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public int httpPort() {
-        return http().port();
-    }
-
-    /**
-     * See {@link HttpConfig#advertised}.
-     *
-     * @deprecated use {@link #http}
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public Optional<ListenerEndpoint> advertisedHttp() {
-        return http().advertised();
     }
 
     /**

@@ -33,7 +33,7 @@ public final class DirectoryDevice {
                         TAG, ByteBuffer.allocate(Long.BYTES).putLong(device).array()));
     }
 
-    /** Null if the broker does not say, as those of Kafka and of release 0.4. */
+    /** Null if the broker does not say, as those of Kafka. */
     public static @Nullable Long of(DescribeLogDirsResult result) {
         for (RawTaggedField field : result.unknownTaggedFields()) {
             if (field.tag() == TAG && field.size() == Long.BYTES) {

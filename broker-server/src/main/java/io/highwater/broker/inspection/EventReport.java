@@ -17,7 +17,7 @@ import java.util.List;
  * @param removed brokers that leave the in-sync replicas, or are to leave them
  * @param added brokers that come into them, or are to come
  * @param endsMove whether it is the planned end of a reassignment
- * @param routine whether a cut of the log is an ordinary step; false from release 0.4
+ * @param routine whether a cut of the log is an ordinary step
  */
 public record EventReport(
         long number,

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param missedReads in the partitions that it has led
  * @param unfinished the records that hold share groups back in the partitions that it leads
  * @param offsetAnswers of the last minute
- * @param notes about the one group or topic of the query; none from release 0.6
+ * @param notes about the one group or topic of the query
  */
 public record GroupFacts(
         boolean ready,
@@ -46,8 +46,7 @@ public record GroupFacts(
      * @param status why a streams group cannot work, in quotes; null if it can
      * @param pendingOffsets whether an open transaction is about to change its offsets
      * @param progress in the partitions that had lag or new records lately
-     * @param refusedWith the name of the error of the hold-up {@link Cause#MEMBER_REFUSED}; null without one, and from
-     *     release 0.8
+     * @param refusedWith the name of the error of the hold-up {@link Cause#MEMBER_REFUSED}; null without one
      */
     public record GroupDetails(
             CoordinatedGroup group,

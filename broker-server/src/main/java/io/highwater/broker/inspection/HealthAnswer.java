@@ -6,7 +6,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.Set;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
-import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.jspecify.annotations.Nullable;
 
@@ -29,13 +28,11 @@ public record HealthAnswer(BrokerCondition condition, Set<Integer> unreachable, 
         this(condition, unreachable, Set.of());
     }
 
-    /** Kafka says nothing, and counts as well. Release 0.4 only marks its directories. */
+    /** Kafka says nothing, and counts as well. */
     public static HealthAnswer of(DescribeLogDirsResponseData response) {
         ByteBuffer health = find(response, TAG);
         if (health == null) {
-            return response.results().stream().anyMatch(each -> each.errorCode() == Errors.REQUEST_TIMED_OUT.code())
-                    ? UNWELL
-                    : WELL;
+            return WELL;
         }
         ByteBuffer refusing = find(response, REFUSING_TAG);
         try {

@@ -1,7 +1,6 @@
 package io.highwater.broker.inspection;
 
 import io.highwater.broker.inspection.journal.IsrChange;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -15,12 +14,10 @@ import org.jspecify.annotations.Nullable;
  * @param groups those that it coordinates
  * @param transactions the open ones that it coordinates
  * @param acks of the partitions that it leads
- * @param groupFacts also null if it runs a release that does not have them; comes with {@code groups} if those are not
- *     ready
- * @param notLoaded a sentence for each codec and metrics reporter that it cannot load; comes with {@code acks}, and not
- *     from older releases
+ * @param groupFacts comes with {@code groups} if those are not ready
+ * @param notLoaded a sentence for each codec and metrics reporter that it cannot load; comes with {@code acks}
  * @param stalledDisks a phrase for each log directory whose disk hangs or crawls; comes with {@code groupFacts}
- * @param node also null if it runs a release that does not have them, or does not serve as a broker yet
+ * @param node also null if it does not serve as a broker yet
  */
 public record InspectionResponse(
         List<ReplicaAnswer> replicas,
@@ -35,15 +32,13 @@ public record InspectionResponse(
         List<String> stalledDisks,
         @Nullable NodeFacts node) {
 
-    /** Those of the broker, as far as they were asked for. Release 0.4 names its stalled disks only apart. */
+    /** Those of the broker, as far as they were asked for. One that still starts names only its stalled disks. */
     public List<Condition> conditions() {
-        if (node != null && !node.conditions().isEmpty()) {
-            return node.conditions();
-        }
-        List<Condition> all = new ArrayList<>();
-        stalledDisks.forEach(text -> all.add(Condition.trouble(Cause.DISK_STALLED, "", text, "")));
-        all.addAll(node == null ? List.of() : node.allConditions());
-        return all;
+        return node != null
+                ? node.conditions()
+                : stalledDisks.stream()
+                        .map(text -> Condition.trouble(Cause.DISK_STALLED, "", text, ""))
+                        .toList();
     }
 
     /** The same with these stalled disks. */
@@ -95,7 +90,7 @@ public record InspectionResponse(
      *
      * @param state null if there is none
      * @param error a name of Kafka's errors; null if there is one
-     * @param diskFull whether it refuses records for that reason; false from releases that do not say
+     * @param diskFull whether it refuses records for that reason
      * @param outline null unless a {@link NodeQuery} has asked for it, and the disk has answered in time
      */
     public record ReplicaAnswer(
@@ -120,10 +115,10 @@ public record InspectionResponse(
      * @param topic its topic
      * @param partition its index
      * @param offset what the reader reads next
-     * @param logStartOffset 0 from releases up to 0.8
+     * @param logStartOffset inclusive
      * @param highWatermark exclusive
      * @param timestampMs when the first record that is left was written; -1 if none is left or that is not known
-     * @param lastStableOffset null from releases up to 0.8
+     * @param lastStableOffset exclusive
      */
     public record Unread(
             String topic,
@@ -132,11 +127,11 @@ public record InspectionResponse(
             long logStartOffset,
             long highWatermark,
             long timestampMs,
-            @Nullable Long lastStableOffset) {
-        /** Without the last stable offset. */
+            long lastStableOffset) {
+        /** Without an open transaction. */
         public Unread(
                 String topic, int partition, long offset, long logStartOffset, long highWatermark, long timestampMs) {
-            this(topic, partition, offset, logStartOffset, highWatermark, timestampMs, null);
+            this(topic, partition, offset, logStartOffset, highWatermark, timestampMs, highWatermark);
         }
 
         public LogRange range() {

@@ -12,8 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param retention about {@code retention.ms}, or that nothing is deleted by age
  * @param size about {@code retention.bytes}; null without that limit
  * @param compaction null unless the topic is compacted
- * @param createdAgoMs since this replica's directory was created; null if that is not known, as from release 0.6
- * @param tail null from release 0.6
+ * @param createdAgoMs since this replica's directory was created; null if that is not known
  */
 public record LogOutline(
         long writtenAgoMs,
@@ -24,7 +23,7 @@ public record LogOutline(
         @Nullable Sentence size,
         @Nullable Sentence compaction,
         @Nullable Long createdAgoMs,
-        @Nullable Tail tail) {
+        Tail tail) {
     /**
      * What is known of the last offsets below the high watermark.
      *

@@ -133,17 +133,6 @@ public record ReplicaState(
         return asLeader != null;
     }
 
-    /**
-     * Whether this replica leads.
-     *
-     * @deprecated use {@link #leads}
-     */
-    @Deprecated
-    @SuppressWarnings("InlineMeSuggester")
-    public boolean leading() {
-        return leads();
-    }
-
     /** The agreed in-sync replicas, ascending; none if another broker leads. */
     public List<Integer> inSyncReplicas() {
         return asLeader == null ? List.of() : asLeader.inSyncReplicas();

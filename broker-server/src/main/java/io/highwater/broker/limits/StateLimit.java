@@ -1,7 +1,7 @@
 package io.highwater.broker.limits;
 
+import io.highwater.broker.inspection.Cause;
 import io.highwater.broker.inspection.Condition;
-import io.highwater.broker.inspection.NodeFacts;
 import io.highwater.broker.metrics.SeriesSource;
 import io.highwater.broker.metrics.SeriesWriter;
 import io.highwater.coordination.runtime.StateRoom;
@@ -200,11 +200,18 @@ public final class StateLimit implements SeriesSource {
     /** One if there is no room for some kinds of state. */
     public List<Condition> conditions() {
         List<String> refused = fullKinds();
-        return refused.isEmpty() ? List.of() : List.of(NodeFacts.stateLimit(refused));
+        return refused.isEmpty()
+                ? List.of()
+                : List.of(Condition.trouble(
+                        Cause.STATE_LIMIT,
+                        "storing new state",
+                        "it has no room for new " + String.join(", ", refused)
+                                + ": it has reached highwater.state.max.bytes, or its heap is almost full",
+                        ""));
     }
 
     /** The kinds of new state that there is no room for, in words. */
-    public List<String> fullKinds() {
+    private List<String> fullKinds() {
         return Stream.of(StateKind.values())
                 .filter(this::isFull)
                 .map(StateKind::inWords)

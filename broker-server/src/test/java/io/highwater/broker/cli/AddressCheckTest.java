@@ -61,10 +61,10 @@ class AddressCheckTest {
     }
 
     @Test
-    void theAnswerOfAnOlderReleaseStaysAsItIs() throws Exception {
-        JsonObject old = new JsonObject().put("summary", WELL);
+    void anAnswerWithoutAddressesStaysAsItIs() throws Exception {
+        JsonObject report = new JsonObject().put("summary", WELL);
 
-        assertThat(AddressCheck.withAllListeners(old.copy())).isEqualTo(old);
+        assertThat(AddressCheck.withAllListeners(report.copy())).isEqualTo(report);
     }
 
     private static JsonObject check(Address... addresses) throws InterruptedException {

@@ -27,7 +27,6 @@ import org.jspecify.annotations.Nullable;
 final class HistoryMerge {
     private final HistoryQuery query;
     private final Map<Integer, ReceivedHistory> brokers;
-    private final ControllerMarks controllers;
     private final List<Point> points = new ArrayList<>();
     private final List<Event> events = new ArrayList<>();
     private List<Integer> ranBefore = List.of();
@@ -35,7 +34,6 @@ final class HistoryMerge {
     private HistoryMerge(HistoryQuery query, Map<Integer, ReceivedHistory> brokers) {
         this.query = query;
         this.brokers = brokers;
-        controllers = new ControllerMarks(brokers.values());
     }
 
     /** @param registered all brokers, also those without an answer */
@@ -70,7 +68,6 @@ final class HistoryMerge {
                     .max(Comparator.comparing((Metadata each) -> each.partitions() != null)
                             .thenComparingLong(Metadata::offset))
                     .orElseThrow();
-            controllers.onStep(wallMs, newest);
             if (query.group() != null) {
                 putLag(wallMs, values);
             } else {
@@ -154,7 +151,8 @@ final class HistoryMerge {
                             mark.lastOffset())));
         }
         all.sort(Comparator.comparingLong(Mark::atMs));
-        events.addAll(controllers.events(all)); // first, so that an election precedes other marks of the same time
+        events.addAll(new ControllerMarks(brokers.values())
+                .events()); // first, so that an election precedes other marks of the same time
         List<Mark> distinct = new ArrayList<>();
         for (Mark mark : all) {
             if (distinct.stream().noneMatch(known -> isSame(known, mark))) {

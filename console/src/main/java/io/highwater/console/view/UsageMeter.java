@@ -57,14 +57,11 @@ final class UsageMeter {
     }
 
     private static @Nullable String trouble(NodeFacts facts) {
-        List<Condition> conditions = facts.allConditions();
+        List<Condition> conditions = facts.conditions();
         if (!conditions.isEmpty()) {
             return conditions.stream().map(Condition::text).collect(Collectors.joining("; "));
         }
         NodeHealth health = facts.health();
-        if (health == null) {
-            return null;
-        }
         if (!health.has(BrokerCondition.WELL)) {
             return BrokerCondition.named(health.condition()).clause();
         }
@@ -92,7 +89,7 @@ final class UsageMeter {
         UsageReport.Rates b = other.rates();
         return new UsageReport.TopicUsage(
                 one.name(),
-                one.records() == null || other.records() == null ? null : one.records() + other.records(),
+                one.records() + other.records(),
                 one.bytes() + other.bytes(),
                 one.replicatedBytes() + other.replicatedBytes(),
                 a == null || b == null

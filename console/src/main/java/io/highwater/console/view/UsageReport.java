@@ -25,14 +25,14 @@ public record UsageReport(boolean complete, List<BrokerSpace> brokers, List<Topi
     /**
      * One topic.
      *
-     * @param records its committed offsets, also of markers and compacted records; null if a broker does not count them
+     * @param records its committed offsets, also of markers and compacted records
      * @param bytes on the disks of its leaders
      * @param replicatedBytes on the disks of all its replicas
      * @param rates null until there are two answers to compare
      */
     public record TopicUsage(
             String name,
-            @Nullable Long records,
+            long records,
             long bytes,
             long replicatedBytes,
             @Nullable Rates rates) {}

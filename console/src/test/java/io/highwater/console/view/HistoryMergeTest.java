@@ -77,7 +77,6 @@ class HistoryMergeTest {
         HistoryReport report = merge(HistoryQuery.CLUSTER);
 
         assertThat(report.points()).extracting(each -> each.missing().size()).containsExactly(1, 1, 1, 1, 0, 0);
-        assertThat(report.marks()).containsExactly(new HistoryReport.Event(START_MS + 30_000, Mark.CONTROLLER, 1));
     }
 
     @Test
@@ -111,17 +110,14 @@ class HistoryMergeTest {
     void anElectionIsMarkedOnceAndBeforeWhatTheNewControllerDoesWhoeverHasSeenItAndHowLate() {
         for (long electedMs = 10_500; electedMs < 20_000; electedMs += 1_000) {
             for (long lateMs : List.of(0L, 20L, 3_000L, 25_000L)) {
-                for (int variant = 0; variant < 8; variant++) {
-                    boolean isFirstOld = (variant & 1) != 0;
-                    boolean isSecondOld = (variant & 2) != 0;
-                    boolean fences = (variant & 4) != 0;
-                    seesElection(1, electedMs, isFirstOld, fences);
-                    seesElection(2, electedMs + lateMs, isSecondOld, fences);
+                for (boolean fences : List.of(false, true)) {
+                    seesElection(1, electedMs, fences);
+                    seesElection(2, electedMs + lateMs, fences);
 
                     List<HistoryReport.Event> marks =
                             merge(HistoryQuery.CLUSTER).marks();
 
-                    String name = "at %d ms, %d ms late, variant %d".formatted(electedMs, lateMs, variant);
+                    String name = "at %d ms, %d ms late, fences %b".formatted(electedMs, lateMs, fences);
                     assertThat(marks)
                             .as(name)
                             .extracting(each -> each.kind() + " " + each.number())
@@ -129,7 +125,7 @@ class HistoryMergeTest {
                                     .subList(0, fences ? 3 : 2));
                     assertThat(marks.get(1).wallMs() - START_MS - electedMs)
                             .as(name)
-                            .isBetween(0L, !isFirstOld ? 0 : !isSecondOld ? lateMs : History.STEP_MS);
+                            .isZero();
                 }
             }
         }
@@ -164,8 +160,7 @@ class HistoryMergeTest {
         assertThat(merge(new HistoryQuery("id", null)).gaps().toString()).contains("500 busiest topics");
     }
 
-    /** @param isOld whether it runs release 0.8 */
-    private void seesElection(int broker, long seenMs, boolean isOld, boolean fences) {
+    private void seesElection(int broker, long seenMs, boolean fences) {
         List<Sample> samples = new ArrayList<>();
         for (long atMs = 0; atMs < NOW_MS; atMs += History.STEP_MS) {
             long offset = atMs < 1_000 ? 1 : atMs < seenMs ? 2 : 4;
@@ -176,7 +171,7 @@ class HistoryMergeTest {
                 new Mark(clock(broker, 1_000), Mark.ELECTIONS, 1, 1, 2),
                 new Mark(clock(broker, seenMs + 5), Mark.FENCED, 9, 3, 4));
         List<Election> elections = List.of(new Election(clock(broker, seenMs), 7, 5, 2));
-        answer(broker, samples, List.of(), marks.subList(0, fences ? 2 : 1), isOld ? List.of() : elections);
+        answer(broker, samples, List.of(), marks.subList(0, fences ? 2 : 1), elections);
     }
 
     /** @param steps a bit for each */

@@ -49,16 +49,14 @@ class UsageMeterTest {
     }
 
     private static NodeFacts facts(long records) {
-        return facts(records, null);
+        return facts(records, new NodeHealth("WELL", false, true, List.of(), List.of(), List.of()));
     }
 
-    private static NodeFacts facts(long records, @Nullable NodeHealth health) {
+    private static NodeFacts facts(long records, NodeHealth health) {
         var topic = new NodeFacts.TopicUsage("t", 10, 3, 7L, records, 10 * records, 20 * records);
         return new NodeFacts(
                 List.of(),
                 0,
-                List.of(),
-                NodeFacts.Refusals.NONE,
                 List.of(),
                 List.of(topic),
                 false,

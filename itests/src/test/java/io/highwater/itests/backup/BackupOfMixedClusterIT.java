@@ -1,8 +1,6 @@
 package io.highwater.itests.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.highwater.itests.rig.Clients;
 import io.highwater.itests.rig.NodeProcess;
@@ -19,8 +17,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A broker that knows nothing of backups ends one with that reason, and commits and compaction go on. One of a release
- * from 0.5 on takes part.
+ * A broker that knows nothing of backups ends one with that reason, and commits and compaction go on. One of the last
+ * release takes part.
  */
 class BackupOfMixedClusterIT {
     private static final Path RELEASE = Path.of(System.getProperty("highwater.upgrade.from", ""));
@@ -31,21 +29,37 @@ class BackupOfMixedClusterIT {
     @Test
     @Tag("long")
     void aBrokerOfKafkaEndsTheBackup() throws Exception {
-        assertEndsTheBackup(Program.KAFKA, Program.KAFKA.classPath());
-    }
+        BackupCommands commands = new BackupCommands(
+                Map.of("highwater.backup.store", "file:" + Files.createDirectory(directory.resolve("backups"))));
+        try (ProcessCluster cluster = ProcessCluster.in(directory)
+                .nodes(List.of(Program.HIGHWATER, Program.KAFKA), 1)
+                .settings(
+                        "highwater.cluster.id=" + ProcessCluster.CLUSTER_ID,
+                        "transaction.state.log.replication.factor=2")
+                .build()) {
+            cluster.node(1).addSettings(commands.store());
+            cluster.node(2).install(Program.KAFKA, Program.KAFKA.classPath());
+            cluster.nodes().forEach(node -> node.addSettings(Shop.SETTINGS));
+            cluster.start();
+            try (Shop shop = new Shop(cluster.admin(), cluster.servers(), 2)) {
+                shop.order();
 
-    @Test
-    @Tag("upgrade")
-    void aBrokerOfAnOlderReleaseEndsTheBackup() throws Exception {
-        assumeFalse(releaseMakesBackups(), "only releases before 0.5 end it");
-        assertEndsTheBackup(Program.HIGHWATER, releaseClassPath());
+                for (NodeProcess asked : cluster.nodes()) {
+                    assertThat(BackupCommands.errorOf(BackupCommands.tryBackup(asked.address())))
+                            .containsIgnoringCase("broker 2")
+                            .contains("Kafka", "older");
+                }
+
+                shop.awaitCommitAndCompaction();
+                assertThat(commands.ids()).isEmpty();
+            }
+        }
     }
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
     @Tag("upgrade")
     void aHistoryGoesOnThroughARollingUpgrade(int upgradedFirst) throws Exception {
-        assumeTrue(releaseMakesBackups(), "releases before 0.5 make no backups");
         BackupCommands commands =
                 new BackupCommands(Map.of("highwater.backup.store", "file:" + directory.resolve("backups")));
         try (ProcessCluster cluster = ProcessCluster.in(directory)
@@ -76,10 +90,6 @@ class BackupOfMixedClusterIT {
         }
     }
 
-    private static boolean releaseMakesBackups() {
-        return Files.isDirectory(RELEASE.resolve("broker-server/src/main/java/io/highwater/broker/backup"));
-    }
-
     private static String releaseClassPath() {
         Path jars = RELEASE.resolve("console/target/dist/lib");
         assertThat(jars)
@@ -88,33 +98,5 @@ class BackupOfMixedClusterIT {
                 .isDirectory();
 
         return jars + "/*";
-    }
-
-    private void assertEndsTheBackup(Program program, String classPath) throws Exception {
-        BackupCommands commands = new BackupCommands(
-                Map.of("highwater.backup.store", "file:" + Files.createDirectory(directory.resolve("backups"))));
-        try (ProcessCluster cluster = ProcessCluster.in(directory)
-                .nodes(List.of(Program.HIGHWATER, program), 1)
-                .settings(
-                        "highwater.cluster.id=" + ProcessCluster.CLUSTER_ID,
-                        "transaction.state.log.replication.factor=2")
-                .build()) {
-            cluster.node(1).addSettings(commands.store());
-            cluster.node(2).install(program, classPath);
-            cluster.nodes().forEach(node -> node.addSettings(Shop.SETTINGS));
-            cluster.start();
-            try (Shop shop = new Shop(cluster.admin(), cluster.servers(), 2)) {
-                shop.order();
-
-                for (NodeProcess asked : cluster.nodes()) {
-                    assertThat(BackupCommands.errorOf(BackupCommands.tryBackup(asked.address())))
-                            .containsIgnoringCase("broker 2")
-                            .contains("Kafka", "older");
-                }
-
-                shop.awaitCommitAndCompaction();
-                assertThat(commands.ids()).isEmpty();
-            }
-        }
     }
 }

@@ -11,6 +11,7 @@ import io.highwater.broker.cli.CommandRun;
 import io.highwater.itests.rig.Background;
 import io.highwater.itests.rig.Clients;
 import io.highwater.itests.streams.SmallDisks;
+import io.highwater.testkit.HeldBodies;
 import io.highwater.testkit.HeldRequests;
 import io.highwater.testkit.HighwaterTestCluster;
 import io.highwater.testkit.TestBroker;
@@ -233,9 +234,8 @@ class DuringBackupIT extends WithBackupStore {
     }
 
     /** A slow step is asked several times, so steps cannot be counted. */
-    @SuppressWarnings("deprecation")
     private static void passUntil(Kind step, HeldRequests held) {
-        for (held.await(1); !held.bodies().get(0).toString().contains(step.name()); held.await(1)) {
+        for (held.await(1); !HeldBodies.oldest(held).contains(step.name()); held.await(1)) {
             held.release();
         }
     }

@@ -5,8 +5,6 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The {@code rsm.config.*} settings of a bucket. Those that Aiven's plug-in has too have its names.
@@ -23,7 +21,6 @@ record S3Options(
         @Nullable Boolean isPathStyle,
         @Nullable String storageClass,
         @Nullable String kmsKeyId) {
-    private static final Logger LOG = LoggerFactory.getLogger(S3Options.class);
     private static final String KEY_ID = "storage.aws.access.key.id";
     private static final String SECRET_KEY = "storage.aws.secret.access.key";
     private static final String SESSION_TOKEN = "storage.aws.secret.session.token";
@@ -36,7 +33,7 @@ record S3Options(
     static final List<String> NAMES =
             List.of(KEY_ID, SECRET_KEY, SESSION_TOKEN, TIMEOUT, PATH_STYLE, STORAGE_CLASS, KMS_KEY);
 
-    /** @throws ConfigException if the login is incomplete, or the time limit is wrong */
+    /** @throws ConfigException if the login is incomplete, or a value is wrong */
     static S3Options of(Map<String, ?> settings) {
         String keyId = ObjectStores.settingOf(settings, KEY_ID);
         String secretKey = ObjectStores.settingOf(settings, SECRET_KEY);
@@ -46,13 +43,9 @@ record S3Options(
         }
         String token = ObjectStores.settingOf(settings, SESSION_TOKEN);
         if (token != null && keyId == null) {
-            LOG.warn("rsm.config.{} is ignored: it needs rsm.config.{}", SESSION_TOKEN, KEY_ID);
-            token = null;
+            throw new ConfigException("rsm.config." + SESSION_TOKEN + " needs rsm.config." + KEY_ID);
         }
-        String timeout = ObjectStores.settingOf(settings, TIMEOUT);
-        if (timeout != null && !timeout.matches("[1-9][0-9]{2,8}")) {
-            throw new ConfigException("rsm.config." + TIMEOUT, timeout, "must be 100 to 999999999 milliseconds");
-        }
+        String timeout = matching(settings, TIMEOUT, "[1-9][0-9]{2,8}", "must be 100 to 999999999 milliseconds");
         String pathStyle = matching(settings, PATH_STYLE, "(?i)true|false", "must be true or false");
         return new S3Options(
                 keyId,
@@ -68,12 +61,10 @@ record S3Options(
                 ObjectStores.settingOf(settings, KMS_KEY));
     }
 
-    /** Earlier releases ignored these settings, so a wrong value must not stop the start. */
     private static @Nullable String matching(Map<String, ?> settings, String name, String pattern, String rule) {
         String text = ObjectStores.settingOf(settings, name);
         if (text != null && !text.matches(pattern)) {
-            LOG.warn("rsm.config.{}={} is ignored: it {}", name, text, rule);
-            return null;
+            throw new ConfigException("rsm.config." + name, text, rule);
         }
         return text;
     }

@@ -1,13 +1,13 @@
 package io.highwater.tiering.store;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.Map;
+import org.apache.kafka.common.config.ConfigException;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class S3OptionsTest {
-    /** An earlier release started with these, and ignored them. */
     @ParameterizedTest
     @CsvSource({
         "storage.s3.storage.class, standard_ia",
@@ -15,7 +15,10 @@ class S3OptionsTest {
         "storage.s3.path.style.access.enabled, yes",
         "storage.aws.secret.session.token, without-a-key"
     })
-    void aValueThatCannotBeUsedLeavesTheDefault(String name, String value) {
-        assertThat(S3Options.of(Map.of(name, value))).isEqualTo(S3Options.of(Map.of()));
+    void aValueThatCannotBeUsedIsRefusedWithItsSetting(String name, String value) {
+        assertThatThrownBy(() -> S3Options.of(Map.of(name, value)))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContaining("rsm.config." + name)
+                .hasMessageNotContaining("without-a-key");
     }
 }

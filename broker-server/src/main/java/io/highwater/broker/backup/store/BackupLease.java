@@ -16,8 +16,6 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An object beside a backup's manifest that keeps it from expiring while a command reads it.
- *
- * <p>Brokers of release 0.5 ignore it.
  */
 public final class BackupLease implements AutoCloseable {
     /** A command that is killed cannot return its lease. */

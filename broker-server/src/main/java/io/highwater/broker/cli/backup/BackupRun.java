@@ -105,11 +105,7 @@ public final class BackupRun {
                 answers.forEach(answer -> answer.warnings().forEach(warning -> console.note("Warning: " + warning)));
             }
         }
-        Manifest made = Objects.requireNonNull(answers.get(0).manifest());
-        if (!made.excludedTopics().equals(options.excludedTopics())) {
-            console.note("Warning: the backup has all topics, because --exclude-topics needs brokers of 0.6 or later");
-        }
-        return made;
+        return Objects.requireNonNull(answers.get(0).manifest());
     }
 
     private void onProgress(Kind kind, Results before, List<Answer> answers) {

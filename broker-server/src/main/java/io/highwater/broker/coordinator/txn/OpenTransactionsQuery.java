@@ -14,7 +14,7 @@ import org.apache.kafka.common.protocol.types.RawTaggedField;
 
 /**
  * Asks a broker for the open transactions of some producer ids. It is a tagged field of DescribeTransactions. The
- * response has the same tag if it is complete, which that of Kafka or of an older release never is.
+ * response has the same tag if it is complete, which that of Kafka never is.
  *
  * @param statePartitions of {@code __transaction_state}; the broker must coordinate them all
  * @param confirms whether it must prove that by a write to each

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * <p>The leader asks all coordinators by producer id, in a tagged field of DescribeTransactions. Then it asks again,
  * and each coordinator proves that it still leads by committing a tombstone for the empty transactional id. In another
  * field it asks for the outcome, which the coordinator searches in its log; if there is none, the coordinator fences
- * the producer. Coordinators of Kafka and of release 0.4 or earlier do not answer, and those of 0.5 report no outcomes.
+ * the producer. Coordinators of Kafka do not answer.
  */
 public final class OrphanSweeper {
     private static final Logger LOG = LoggerFactory.getLogger(OrphanSweeper.class);

@@ -26,7 +26,7 @@ import org.apache.kafka.common.requests.TransactionResult;
 
 /**
  * Asks a broker for the outcomes of orphans. It is a tagged field of DescribeTransactions. The response has the same
- * tag, with one byte for each orphan, or with none if the broker cannot tell yet. Kafka and older releases send no tag.
+ * tag, with one byte for each orphan, or with none if the broker cannot tell yet. Kafka sends no tag.
  *
  * @param statePartitions of {@code __transaction_state}; the broker must coordinate them all
  * @param orphans at least one

@@ -8,7 +8,6 @@ import org.jspecify.annotations.Nullable;
  * One broker's answer to a {@link HistoryQuery}, the oldest first. Its times mean something only as distances from
  * {@code nowMs}, so the clocks of brokers need not agree.
  *
- * @param elections not among the marks, because release 0.8 derives its own from the samples and would show both
  * @param leftOut whether a limit may have kept values of the topic or group out
  * @param moreMarks whether marks of this hour were dropped
  */

@@ -28,7 +28,6 @@ import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.PoolOptions;
 import io.vertx.core.http.RequestOptions;
-import io.vertx.core.json.JsonObject;
 import io.vertx.core.net.SocketAddress;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -40,7 +39,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Function;
 import org.apache.kafka.common.Endpoint;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
@@ -213,40 +211,7 @@ public final class HttpPeers implements Peers {
     }
 
     CompletionStage<@Nullable InspectionResponse> inspect(BrokerView broker, InspectionRequest request, int timeoutMs) {
-        return exchange(
-                broker,
-                LocalRoute.PATH,
-                LocalFormat.request(request),
-                text -> LocalFormat.read(localResponse(broker, text), request),
-                timeoutMs);
-    }
-
-    /**
-     * Sends a command of step mode in the way of release 151b9bd. Later releases do not run it.
-     *
-     * @return the response; null if none comes in time. It has the member {@code step} if the command was run
-     */
-    public <T extends Record> CompletionStage<@Nullable T> stepV1(
-            BrokerView broker, String verb, int follower, Class<T> responseType, int timeoutMs) {
-        Record request = new LocalFormatV1.StepRequest(LocalFormat.VERSION, new LocalFormatV1.Step(verb, follower));
-        return exchange(
-                broker,
-                LocalRoute.PATH,
-                request,
-                text -> Json.read(localResponse(broker, text), responseType),
-                timeoutMs);
-    }
-
-    /** Release 151b9bd has no {@link WrongNode}, so the node that a response names is checked too. */
-    private JsonObject localResponse(BrokerView broker, String text) {
-        JsonObject response = Json.parse(text);
-        if (response.getValue("brokerId") instanceof Integer id) {
-            String node = WrongNode.name(String.valueOf(response.getValue("clusterId")), id);
-            if (!node.equals(WrongNode.name(clusterId, broker.id()))) {
-                throw new IllegalArgumentException("node " + node + " has this address");
-            }
-        }
-        return response;
+        return post(broker, LocalRoute.PATH, request, InspectionResponse.class, timeoutMs);
     }
 
     /**
@@ -257,11 +222,6 @@ public final class HttpPeers implements Peers {
      */
     public <T extends Record> CompletionStage<@Nullable T> post(
             BrokerView broker, String path, @Nullable Record body, Class<T> answerType, int timeoutMs) {
-        return exchange(broker, path, body, text -> Json.read(text, answerType), timeoutMs);
-    }
-
-    private <T> CompletionStage<@Nullable T> exchange(
-            BrokerView broker, String path, @Nullable Record body, Function<String, T> reader, int timeoutMs) {
         Endpoint endpoint = broker.endpoints().get(BrokerConfig.HTTP_LISTENER);
         Connected to = endpoint == null ? null : connected();
         if (endpoint == null || to == null) {
@@ -288,7 +248,7 @@ public final class HttpPeers implements Peers {
                     Throwable failure = got.cause();
                     if (got.succeeded()) {
                         try {
-                            read = reader.apply(got.result().toString());
+                            read = Json.read(got.result().toString(), answerType);
                         } catch (IllegalArgumentException e) {
                             failure = e;
                         }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * {@code /api/local}: what this broker knows about itself, for other brokers and scripts. Takes an
- * {@link InspectionRequest} as JSON, in any version of {@link LocalFormat}. Event loops.
+ * {@link InspectionRequest} as JSON, see {@link LocalFormat}. Event loops.
  */
 public final class LocalRoute implements HttpRoutes {
     /** Where other brokers ask. */
@@ -32,16 +32,14 @@ public final class LocalRoute implements HttpRoutes {
     private static final int TOO_LARGE = 413;
 
     private final BrokerStatus status;
-    private final StepCommands steps;
     private final JsonAnswers answers;
 
     /** Apart, so that a coordinator that stands still does not make this broker seem silent. */
     private final JsonAnswers answersOfCoordinators;
 
     /** Answers are made on {@code thread}. */
-    public LocalRoute(BrokerStatus status, StepCommands steps, AnswerThread thread) {
+    public LocalRoute(BrokerStatus status, AnswerThread thread) {
         this.status = status;
-        this.steps = steps;
         this.answers = new JsonAnswers(thread);
         this.answersOfCoordinators = new JsonAnswers(thread);
     }
@@ -95,19 +93,17 @@ public final class LocalRoute implements HttpRoutes {
                         status.clusterId(),
                         status.history().answer(query)));
             }
-            return LocalFormat.versionOf(json) == LocalFormatV1.VERSION
-                    ? answer(Json.read(json, LocalFormatV1.Request.class))
-                    : status.answer(Json.read(json, InspectionRequest.class))
-                            .thenApply(response -> LocalFormat.response(
-                                    status.nodeId(),
-                                    status.clusterId(),
-                                    mayReadNotes ? response : withoutNotes(response)));
+            LocalFormat.checkVersion(json);
+            return status.answer(Json.read(json, InspectionRequest.class))
+                    .thenApply(response -> new LocalFormat.Response(
+                            LocalFormat.VERSION,
+                            status.nodeId(),
+                            status.clusterId(),
+                            mayReadNotes ? response : withoutNotes(response)));
         } catch (IllegalArgumentException e) {
             // Jackson wraps what a record says about its members.
             Throwable cause = e.getCause() instanceof ValueInstantiationException refused ? refused.getCause() : null;
             throw refusal(BAD_REQUEST, String.valueOf((cause == null ? e : cause).getMessage()));
-        } catch (BadRequestException e) {
-            throw new CompletionException(e);
         }
     }
 
@@ -121,15 +117,5 @@ public final class LocalRoute implements HttpRoutes {
 
     private static CompletionException refusal(int status, String sentence) {
         return new CompletionException(new BadRequestException(status, sentence));
-    }
-
-    private CompletionStage<LocalFormatV1.Response> answer(LocalFormatV1.Request request) throws BadRequestException {
-        LocalFormatV1.Step step = request.step();
-        Record held = step == null ? null : steps.run(String.valueOf(step.verb()), step.follower());
-        return status.answer(request.inspection())
-                .thenCombine(
-                        status.answer(request.highWatermarks()),
-                        (inspection, highWatermarks) -> LocalFormatV1.response(
-                                status.nodeId(), status.clusterId(), inspection, highWatermarks, held));
     }
 }

@@ -28,7 +28,7 @@ public final class ReadinessQuestion {
      * Waits for the answer.
      *
      * @param security that of the node, for the certificates to trust
-     * @return whether it is ready, and then its conditions, of which release 0.4 lists none
+     * @return whether it is ready, and then its conditions
      */
     public static List<String> ask(HttpSecurity security, String host, int port, boolean isEncrypted)
             throws IOException, InterruptedException {

@@ -2,7 +2,6 @@ package io.highwater.broker.observe.plugin;
 
 import io.highwater.broker.api.RequestInterceptor;
 import io.highwater.broker.observe.http.HttpRoutes;
-import io.highwater.broker.observe.http.StepCommands;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -11,14 +10,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param routes its pages and answers over HTTP
  * @param interceptor between connections and the handlers of their requests; null for nothing, which costs nothing
- * @param steps its step mode, for older nodes
  */
-public record Console(List<HttpRoutes> routes, @Nullable RequestInterceptor interceptor, StepCommands steps) {
+public record Console(List<HttpRoutes> routes, @Nullable RequestInterceptor interceptor) {
     /** Nothing. */
     public static final Console NONE = new Console(List.of(), null);
-
-    /** A console without step mode. */
-    public Console(List<HttpRoutes> routes, @Nullable RequestInterceptor interceptor) {
-        this(routes, interceptor, StepCommands.NONE);
-    }
 }

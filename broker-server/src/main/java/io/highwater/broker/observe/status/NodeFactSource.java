@@ -2,7 +2,6 @@ package io.highwater.broker.observe.status;
 
 import com.github.benmanes.caffeine.cache.AsyncLoadingCache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.highwater.broker.inspection.Condition;
 import io.highwater.broker.inspection.Conditions;
 import io.highwater.broker.inspection.InspectionRequest;
 import io.highwater.broker.inspection.InspectionResponse.ReplicaAnswer;
@@ -16,7 +15,6 @@ import io.highwater.broker.inspection.ReplicaState;
 import io.highwater.broker.inspection.journal.PartitionReaders;
 import io.highwater.broker.inspection.journal.ReaderWatch;
 import io.highwater.broker.inspection.journal.RefusalCounts;
-import io.highwater.broker.limits.StateLimit;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.replicas.DirectoryView;
 import io.highwater.broker.replicas.Partitions;
@@ -48,7 +46,6 @@ public final class NodeFactSource {
 
     private final Partitions partitions;
     private final ReaderWatch readers;
-    private final StateLimit limit;
     private final Conditions conditions;
     private final RefusalCounts refusedClients;
     private final Supplier<NodeHealth> health;
@@ -60,7 +57,6 @@ public final class NodeFactSource {
     public NodeFactSource(
             Partitions partitions,
             ReaderWatch readers,
-            StateLimit limit,
             Conditions conditions,
             RefusalCounts refusedClients,
             Supplier<NodeHealth> health,
@@ -71,7 +67,6 @@ public final class NodeFactSource {
                 .buildAsync(NodeFactSource::spaceOf);
         this.partitions = partitions;
         this.readers = readers;
-        this.limit = limit;
         this.conditions = conditions;
         this.refusedClients = refusedClients;
         this.health = health;
@@ -89,12 +84,9 @@ public final class NodeFactSource {
                         .limit(InspectionRequest.MOST_REPLICAS)
                         .toList();
         List<NodeFacts.TopicUsage> topics = query.usage() ? usage() : List.of();
-        List<Condition> current = conditions.current();
         return new NodeFacts(
                 partitions.directories().stream().map(this::directory).toList(),
                 partitions.offlineCount(),
-                limit.fullKinds(),
-                NodeFacts.Refusals.of(current),
                 troubled,
                 topics,
                 troubled.size() == InspectionRequest.MOST_REPLICAS || topics.size() == MAX_TOPICS,
@@ -106,7 +98,7 @@ public final class NodeFactSource {
                                 refusedClients.causes().recent(),
                                 refusedClients.deadLetters().recent())
                         : null,
-                current);
+                conditions.current());
     }
 
     /** Replicas that are only out of sync are left out, because the metadata show them. */

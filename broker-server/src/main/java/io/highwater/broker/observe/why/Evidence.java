@@ -89,11 +89,7 @@ record Evidence(
         /** By broker, ascending, of those that have said. */
         Map<Integer, NodeHealth> health() {
             Map<Integer, NodeHealth> all = new TreeMap<>();
-            facts.forEach((id, each) -> {
-                if (each.health() != null) {
-                    all.put(id, each.health());
-                }
-            });
+            facts.forEach((id, each) -> all.put(id, each.health()));
             return all;
         }
 

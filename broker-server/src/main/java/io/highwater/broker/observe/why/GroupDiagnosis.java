@@ -64,9 +64,7 @@ final class GroupDiagnosis {
         this.group = details.group();
         this.lag = GroupLag.of(evidence, group);
         this.setbacks = Setbacks.of(evidence, details);
-        // An older release notes no progress, and has a gap instead.
-        this.progress =
-                evidence.nodes().facts().containsKey(coordinator) ? ProgressFindings.of(evidence, details) : List.of();
+        this.progress = ProgressFindings.of(evidence, details);
         List<GroupEventReport> events = new ArrayList<>(evidence.events(group.id()));
         setbacks.stream().filter(each -> each.sentence() == null).forEach(each -> events.add(each.event()));
         this.recent = RecentEvents.of(events, evidence.wallMs());

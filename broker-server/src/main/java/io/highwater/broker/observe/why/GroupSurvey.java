@@ -107,10 +107,6 @@ final class GroupSurvey {
         private final Map<PartitionName, PartitionBounds> offsets = new HashMap<>();
         private final List<CoordinatedTransaction> transactions = new ArrayList<>();
         private final Map<PartitionName, ReplicaState> states = new HashMap<>();
-
-        /** Releases up to 0.8 report the log start and the last stable offset only in the state of a replica. */
-        private final Set<PartitionName> ofOldLeaders = new TreeSet<>();
-
         private GroupFacts own = GroupFacts.none(false);
         private boolean isComplete = true;
 
@@ -148,7 +144,6 @@ final class GroupSurvey {
                                     due.contains(id) ? needs.ledBy(id) : Set.of(),
                                     needs.watched().get(id)),
                             this::onLeader)
-                    .thenCompose(done -> askStates(ofOldLeaders, this::onOldLeader))
                     .thenRun(() -> {
                         offsets.putAll(schedule.onAnswers(answers));
                         isComplete &= needs.areMetBy(offsets.keySet());
@@ -174,21 +169,12 @@ final class GroupSurvey {
             }
             for (Unread each : response.unread()) {
                 PartitionName name = new PartitionName(each.topic(), each.partition());
-                Long stable = each.lastStableOffset();
-                if (stable == null) {
-                    ofOldLeaders.add(name);
-                } else {
-                    onOffsets(broker, name, new PartitionBounds(each.logStartOffset(), stable, each.highWatermark()));
-                }
+                answers.computeIfAbsent(broker, id -> new HashMap<>())
+                        .put(
+                                name,
+                                new PartitionBounds(
+                                        each.logStartOffset(), each.lastStableOffset(), each.highWatermark()));
             }
-        }
-
-        private void onOldLeader(PartitionName name, ReplicaState state) {
-            onOffsets(leaderOf(image, name), name, PartitionBounds.of(state));
-        }
-
-        private void onOffsets(int broker, PartitionName name, PartitionBounds found) {
-            answers.computeIfAbsent(broker, id -> new HashMap<>()).put(name, found);
         }
 
         /** The leaders come last, so that a transaction that ends meanwhile does not seem unknown to the coordinators. */
@@ -214,11 +200,10 @@ final class GroupSurvey {
                             coordinators,
                             id -> InspectionRequest.openTransactions(),
                             (id, response) -> transactions.addAll(response.transactions()))
-                    .thenCompose(done -> askStates(blocked, states::put));
+                    .thenCompose(done -> askStates(blocked));
         }
 
-        private CompletionStage<?> askStates(
-                Collection<PartitionName> names, BiConsumer<PartitionName, ReplicaState> onState) {
+        private CompletionStage<?> askStates(Collection<PartitionName> names) {
             Map<Integer, List<PartitionName>> byLeader =
                     names.stream().collect(Collectors.groupingBy(name -> leaderOf(image, name)));
             return ask(
@@ -228,8 +213,7 @@ final class GroupSurvey {
                             .map(ReplicaAnswer::state)
                             .flatMap(Stream::ofNullable)
                             .filter(ReplicaState::leads)
-                            .forEach(state ->
-                                    onState.accept(new PartitionName(state.topic(), state.partition()), state)));
+                            .forEach(state -> states.put(new PartitionName(state.topic(), state.partition()), state)));
         }
 
         private Result result() {

@@ -162,11 +162,7 @@ final class InquiryRun {
     }
 
     private void onFacts(int broker, InspectionResponse answer) {
-        GroupFacts known = answer.groupFacts();
-        if (known == null) {
-            gap(broker, "runs an older release of Highwater, which cannot be asked about its groups");
-            return;
-        }
+        GroupFacts known = Objects.requireNonNullElse(answer.groupFacts(), GroupFacts.none(false));
         facts.put(broker, known);
         conditions.put(broker, broker == self ? inquiry.self().conditions() : answer.conditions());
         if (!known.ready() && (image.broker(broker) != null || image.brokers().isEmpty())) {
@@ -185,12 +181,6 @@ final class InquiryRun {
         }
         if (scope == Scope.CLUSTER && node != null && node.more()) {
             gap(broker, "has more partitions to report than fit into one answer");
-        } else if (node == null && image.broker(broker) != null) {
-            gap(
-                    broker,
-                    "runs an older release of Highwater, which does not report its disks, its limits and the progress of its groups");
-        } else if (node != null && node.refusedClients() == null) {
-            gap(broker, "runs an older release of Highwater, which does not report the requests that it refuses");
         }
     }
 

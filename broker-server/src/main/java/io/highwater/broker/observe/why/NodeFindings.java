@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /** What is wrong with controllers and brokers, the worst first. Each answer begins with these. Pure. */
 final class NodeFindings {
-    /** These are named from the metadata and the brokers' health, which say more, and which older releases have too. */
+    /** These are named from the metadata and the brokers' health, which say more. */
     private static final Set<Cause> NAMED_OTHERWISE =
             Set.of(Cause.BROKER_FENCED, Cause.BROKER_CUT_OFF, Cause.BROKER_HANDED_OVER);
 

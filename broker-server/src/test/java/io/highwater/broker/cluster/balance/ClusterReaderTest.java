@@ -100,11 +100,10 @@ class ClusterReaderTest {
     }
 
     @Test
-    void aDiskThatIsOnlyDoubtfulCountsUnlessAnOlderReleaseSaysNoMore() {
+    void aBrokerWhoseDiskIsOnlyDoubtfulCountsAndSoDoesKafka() {
         var doubtful = new DescribeLogDirsResponseData()
                 .setResults(List.of(disk(1, 1).setErrorCode(Errors.REQUEST_TIMED_OUT.code())));
 
-        assertThat(ClusterReader.said(doubtful).trouble()).isNotNull();
         assertThat(ClusterReader.said(HealthAnswer.WELL.addTo(doubtful)).trouble())
                 .isNull();
         assertThat(ClusterReader.said(new DescribeLogDirsResponseData()).trouble())

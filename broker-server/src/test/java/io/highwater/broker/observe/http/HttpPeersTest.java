@@ -76,10 +76,7 @@ class HttpPeersTest {
                         }
                     },
                     new WrongNode("one", 2),
-                    new LocalRoute(
-                            new BrokerStatus(2, "one", new Journal(() -> 5), new IsrHistory(() -> 5)),
-                            StepCommands.NONE,
-                            thread)),
+                    new LocalRoute(new BrokerStatus(2, "one", new Journal(() -> 5), new IsrHistory(() -> 5)), thread)),
             MemoryBudget.ofProcess());
     private final int port = wait(second.start(vertx.getOrCreateContext(), "127.0.0.1", 0));
 
@@ -134,7 +131,7 @@ class HttpPeersTest {
 
     private List<HttpRoutes> local() {
         BrokerStatus status = new BrokerStatus(2, "one", new Journal(() -> 5), new IsrHistory(() -> 5));
-        return List.of(new LocalRoute(status, StepCommands.NONE, thread));
+        return List.of(new LocalRoute(status, thread));
     }
 
     @Test

@@ -11,6 +11,8 @@ import io.highwater.broker.inspection.InspectionRequest;
 import io.highwater.broker.inspection.InspectionResponse;
 import io.highwater.broker.inspection.InspectionResponse.ReplicaAnswer;
 import io.highwater.broker.inspection.LeaderState;
+import io.highwater.broker.inspection.NodeFacts;
+import io.highwater.broker.inspection.NodeHealth;
 import io.highwater.broker.inspection.PartitionName;
 import io.highwater.broker.inspection.ReplicaState;
 import io.highwater.broker.inspection.TopicAcks;
@@ -22,6 +24,17 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class JsonTest {
+    @Test
+    void factsHaveTheMemberThatTheLastReleaseNeeds() {
+        var health = new NodeHealth("WELL", false, true, List.of(), List.of(), List.of());
+        var facts = new NodeFacts(List.of(), 0, List.of(), List.of(), false, List.of(), health, null, List.of());
+
+        String text = Json.write(facts);
+
+        assertThat(text).contains("\"refusals\":{", "\"stateTopics\":[]", "\"connections\":[]");
+        assertThat(Json.read(text, NodeFacts.class)).isEqualTo(facts);
+    }
+
     @Test
     void whatBrokersTellEachOtherComesBackAsItWas() {
         LeaderState leader = new LeaderState(

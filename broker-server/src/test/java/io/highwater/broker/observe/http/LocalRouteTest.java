@@ -26,7 +26,7 @@ class LocalRouteTest {
     @BeforeEach
     void start() {
         BrokerStatus status = new BrokerStatus(2, "one", new Journal(() -> 5), new IsrHistory(() -> 5));
-        node.start(new LocalRoute(status, StepCommands.NONE, node.thread));
+        node.start(new LocalRoute(status, node.thread));
     }
 
     @AfterEach
@@ -38,13 +38,29 @@ class LocalRouteTest {
     void aPartitionWithoutItsTopicIsABadRequestWhereverItIsNamed() throws IOException {
         for (String question : List.of(
                 "{\"replicas\":[{},{}]}",
-                "{\"replicas\":[{\"partitions\":[0]}]}",
                 "{\"positions\":[{\"topic\":null}]}",
-                "{\"watermarks\":[{}]}",
                 "{\"events\":{\"partition\":{}}}",
                 "{\"isrChanges\":{\"partition\":{}},\"groups\":true}")) {
             assertThat(ask(question)).as(question).startsWith("400 {\"error\":\"a partition is named as");
         }
+    }
+
+    /** A node of 0.9 sends each command of step mode here first, and goes on only after an answer. */
+    @Test
+    void theQuestionsOfTheLastReleaseAreAnswered() throws IOException {
+        assertThat(ask("{\"version\":2,\"step\":{\"verb\":\"hold\",\"follower\":3}}"))
+                .startsWith("200 {\"version\":2,\"brokerId\":2,\"clusterId\":\"one\",\"replicas\":[]")
+                .doesNotContain("step");
+        assertThat(ask("{\"version\":2,\"replicas\":[{\"topic\":\"a\",\"partition\":1,\"partitions\":[1]}]}"))
+                .startsWith("200")
+                .contains("BROKER_NOT_AVAILABLE");
+    }
+
+    @Test
+    void aVersionThatIsNotServedIsNamed() throws IOException {
+        assertThat(ask("{\"version\":1}")).startsWith("400").contains("from 2 on, not 1");
+        assertThat(ask("{\"version\":\"new\"}")).startsWith("400").contains("not new");
+        assertThat(ask("{\"version\":3}")).startsWith("200 {\"version\":2,");
     }
 
     @Test
@@ -60,7 +76,7 @@ class LocalRouteTest {
         assertThat(ask("{\"other\":[" + "{},".repeat(MOST_BYTES / 4) + "{}]}"))
                 .startsWith("413")
                 .contains("at most " + LocalRoute.MOST_TOKENS);
-        assertThat(ask(Json.write(LocalFormat.request(longest)))).startsWith("200");
+        assertThat(ask(Json.write(longest))).startsWith("200");
     }
 
     @Test

@@ -6,7 +6,6 @@ import io.highwater.broker.inspection.Cause;
 import io.highwater.broker.inspection.Condition;
 import io.highwater.broker.inspection.Condition.Severity;
 import io.highwater.broker.inspection.Conditions;
-import io.highwater.broker.inspection.NodeFacts;
 import io.highwater.broker.inspection.journal.Journal;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -52,28 +51,5 @@ class ConditionLogTest {
         conditions.add(() -> List.of(HANGS));
 
         assertThat(conditions.whyNotReady()).isEqualTo("disk a hangs");
-    }
-
-    @Test
-    void conditionsAreExchangedWithTheFieldsOfAnOlderRelease() {
-        Condition missing = Condition.trouble(Cause.STATE_TOPIC_MISSING, "t", "the topic t cannot be created", "");
-        NodeFacts.Refusals old = NodeFacts.Refusals.of(List.of(FULL, missing, HANGS));
-        NodeFacts facts = new NodeFacts(
-                List.of(),
-                0,
-                List.of("groups"),
-                old,
-                List.of(),
-                List.of(),
-                false,
-                List.of(),
-                null,
-                new NodeFacts.RefusedClients(List.of(), List.of()),
-                List.of());
-
-        assertThat(old).isEqualTo(new NodeFacts.Refusals(List.of("The topic t cannot be created"), List.of("is full")));
-        assertThat(facts.allConditions())
-                .extracting(Condition::cause)
-                .containsExactly("STATE_TOPIC_MISSING", "CONNECTION_LIMIT", "STATE_LIMIT");
     }
 }

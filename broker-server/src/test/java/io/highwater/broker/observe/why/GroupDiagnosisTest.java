@@ -10,6 +10,7 @@ import io.highwater.broker.inspection.GroupFacts;
 import io.highwater.broker.inspection.GroupMember;
 import io.highwater.broker.inspection.LeaderState;
 import io.highwater.broker.inspection.NodeFacts;
+import io.highwater.broker.inspection.NodeHealth;
 import io.highwater.broker.inspection.PartitionName;
 import io.highwater.broker.inspection.ReplicaState;
 import io.highwater.broker.inspection.journal.OffsetAnswer;
@@ -228,12 +229,10 @@ class GroupDiagnosisTest {
                 List.of(),
                 0,
                 List.of(),
-                NodeFacts.Refusals.NONE,
-                List.of(),
                 List.of(),
                 false,
                 List.of(),
-                null,
+                new NodeHealth("WELL", false, true, List.of(), List.of(), List.of()),
                 new NodeFacts.RefusedClients(List.of(), List.of()),
                 List.of());
         return new Evidence(

@@ -36,8 +36,6 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Broker 0 coordinates one group. Broker N leads orders-N, which has 10 records, and broker 1 all transactions. */
@@ -57,7 +55,6 @@ class GroupSurveyTest {
     private final List<Integer> asked = new ArrayList<>();
     private final List<InspectionRequest> requests = new ArrayList<>();
     private List<GroupMember> members = List.of();
-    private boolean areOthersOld;
 
     private final GroupSurvey survey = new GroupSurvey(
             0,
@@ -70,10 +67,6 @@ class GroupSurveyTest {
             },
             () -> NOW_MS,
             Runnable::run);
-
-    static Stream<Arguments> clusters() {
-        return Stream.of(3, 10, 100).flatMap(size -> Stream.of(false, true).map(isOld -> Arguments.of(size, isOld)));
-    }
 
     @ParameterizedTest
     @ValueSource(ints = {4, 10, 20, 100})
@@ -94,9 +87,8 @@ class GroupSurveyTest {
     }
 
     @ParameterizedTest
-    @MethodSource("clusters")
-    void deletedRecordsOfAGroupWithoutMembersAreFoundWithinOneRoundOfTurns(int size, boolean isOld) {
-        areOthersOld = isOld;
+    @ValueSource(ints = {3, 10, 100})
+    void deletedRecordsOfAGroupWithoutMembersAreFoundWithinOneRoundOfTurns(int size) {
         settle(size);
         logs.put(size - 1, new PartitionBounds(8, 10, 10));
 
@@ -106,9 +98,8 @@ class GroupSurveyTest {
     }
 
     @ParameterizedTest
-    @MethodSource("clusters")
-    void aGrowingLagIsFollowedAtEachCheck(int size, boolean isOld) {
-        areOthersOld = isOld;
+    @ValueSource(ints = {3, 10, 100})
+    void aGrowingLagIsFollowedAtEachCheck(int size) {
         settle(size);
         for (long end = 11; end < 16; end++) {
             long next = end;
@@ -123,16 +114,15 @@ class GroupSurveyTest {
     }
 
     @ParameterizedTest
-    @MethodSource("clusters")
-    void onlyTheLeaderAndTheCoordinatorsAreAskedAboutATransactionThatHoldsAGroupBack(int size, boolean isOld) {
-        areOthersOld = isOld;
+    @ValueSource(ints = {3, 10, 100})
+    void onlyTheLeaderAndTheCoordinatorsAreAskedAboutATransactionThatHoldsAGroupBack(int size) {
         settle(size);
         members = List.of(MEMBER);
         logs.put(2, new PartitionBounds(0, 6, 10));
 
         assertThat(setbacks(check())).containsExactly("transaction \"pay\" held it back at offset 6 of orders-2");
         assertThat(requests).filteredOn(InspectionRequest::transactions).hasSize(1);
-        assertThat(requests).filteredOn(each -> !each.replicas().isEmpty()).hasSize(isOld ? size : 1);
+        assertThat(requests).filteredOn(each -> !each.replicas().isEmpty()).hasSize(1);
     }
 
     @Test
@@ -286,7 +276,6 @@ class GroupSurveyTest {
     }
 
     private InspectionResponse answer(int broker, InspectionRequest request) {
-        boolean isOld = areOthersOld && broker != 0;
         GroupFacts facts = new GroupFacts(
                 true,
                 false,
@@ -299,7 +288,7 @@ class GroupSurveyTest {
         return new InspectionResponse(
                 request.replicas().stream().map(name -> replica(broker, name)).toList(),
                 request.positions().stream()
-                        .map(each -> unread(each, logs.get(each.partition()), isOld))
+                        .map(each -> unread(each, logs.get(each.partition())))
                         .toList(),
                 null,
                 List.of(),
@@ -314,15 +303,15 @@ class GroupSurveyTest {
                 null);
     }
 
-    private static Unread unread(InspectionRequest.Position at, PartitionBounds log, boolean isOld) {
+    private static Unread unread(InspectionRequest.Position at, PartitionBounds log) {
         return new Unread(
                 at.topic(),
                 at.partition(),
                 at.offset(),
-                isOld ? 0 : log.logStartOffset(),
+                log.logStartOffset(),
                 log.highWatermark(),
                 -1,
-                isOld ? null : Long.valueOf(log.lastStableOffset()));
+                log.lastStableOffset());
     }
 
     private ReplicaAnswer replica(int broker, PartitionName name) {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param reorders the partitions that only get another preferred leader
  * @param seconds how long the busiest broker takes at the throttle's rate
  * @param notes what holds some of it up, or limits it, as sentences
- * @param brokers what each one holds now, and after these moves and those under way. Release 0.4 gives none
+ * @param brokers what each one holds now, and after these moves and those under way
  */
 public record PlanPreview(
         @Nullable String refusal,
