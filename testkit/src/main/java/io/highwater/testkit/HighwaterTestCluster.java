@@ -86,7 +86,7 @@ public final class HighwaterTestCluster implements AutoCloseable {
         this.declared = builder.declaredTopics();
         this.ownsDirectory = builder.directory == null;
         this.directory = builder.directory == null ? Directories.temporary() : builder.directory;
-        this.common = TestSettings.common(builder.brokers, !declared.isEmpty(), builder.settings);
+        this.common = TestSettings.common(builder.brokers, builder.settings);
         this.registry = builder.registry;
         this.controllers = builder.brokers;
         this.firstId = builder.firstId;
@@ -148,9 +148,8 @@ public final class HighwaterTestCluster implements AutoCloseable {
 
     /**
      * A builder for a cluster of one broker. The settings are Kafka's defaults, with these exceptions: internal topics
-     * have as many replicas as there are brokers, at most three, and groups form without a delay. With one broker,
-     * or with a {@linkplain Builder#topic topic}, internal topics have one partition for each broker. With several
-     * brokers, dead ones are noticed earlier:
+     * have as many replicas as there are brokers, at most three, and groups form without a delay. Internal topics
+     * have one partition for each broker. With several brokers, dead ones are noticed earlier:
      * {@code broker.heartbeat.interval.ms} is 500, {@code controller.quorum.election.timeout.ms} 200 and for the first
      * one 50. {@code controller.quorum.fetch.timeout.ms} is 4000, so that the controller stays the same on a busy machine.
      */

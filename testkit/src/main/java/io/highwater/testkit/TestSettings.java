@@ -21,10 +21,9 @@ final class TestSettings {
     /**
      * The settings that all brokers have in common.
      *
-     * @param hasTopics whether the cluster has topics from its start
      * @param given overrides the defaults
      */
-    static Map<String, String> common(int brokers, boolean hasTopics, Map<String, String> given) {
+    static Map<String, String> common(int brokers, Map<String, String> given) {
         Map<String, String> settings = new HashMap<>();
         String replicas = Integer.toString(Math.min(MOST_REPLICAS, brokers));
         String minInSync = brokers == 1 ? "1" : "2";
@@ -59,13 +58,10 @@ final class TestSettings {
         settings.put("highwater.balance.disk.max.percent", "100");
         // A test that holds fetches or cuts links sees what it would see with Kafka.
         settings.put("highwater.link.watch.enable", "false");
-        // With Kafka's 50 partitions, the first consumer waits longer. Tests of several brokers from before 0.5, which
-        // cannot name topics, may count on those 50 to find a coordinator.
-        if (brokers == 1 || hasTopics) {
-            settings.put("offsets.topic.num.partitions", Integer.toString(brokers));
-            settings.put("transaction.state.log.num.partitions", Integer.toString(brokers));
-            settings.put("share.coordinator.state.topic.num.partitions", Integer.toString(brokers));
-        }
+        // With Kafka's 50 partitions, the first consumer waits longer.
+        settings.put("offsets.topic.num.partitions", Integer.toString(brokers));
+        settings.put("transaction.state.log.num.partitions", Integer.toString(brokers));
+        settings.put("share.coordinator.state.topic.num.partitions", Integer.toString(brokers));
         if (brokers > 1) {
             // All brokers are in one process, so short timeouts are enough to notice a dead one.
             settings.put("controller.quorum.election.backoff.max.ms", "200");
