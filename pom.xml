@@ -39,6 +39,7 @@
     <module>tiering</module>
     <module>broker-server</module>
     <module>console</module>
+    <module>cli</module>
     <module>testkit</module>
     <module>itests/old-client</module>
     <module>itests/kafka-reference</module>
@@ -430,6 +431,11 @@
       <dependency>
         <groupId>io.highwater</groupId>
         <artifactId>console</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.highwater</groupId>
+        <artifactId>cli</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

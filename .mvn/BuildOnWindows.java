@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  */
 final class BuildOnWindows {
     private static final String[] MODULES =
-            "wire storage replication control-plane coordination tiering broker-server console testkit".split(" ");
+            "wire storage replication control-plane coordination tiering broker-server console cli testkit".split(" ");
     private static final String TOOLS = "console/target/tools";
     private static final String MAVEN = "cmd /d /c .\\mvnw.cmd -B -T 3 -Pquick -am package ";
 
@@ -95,10 +95,14 @@ final class BuildOnWindows {
         }
         maven(home, "-Pdist -pl console -pl testkit", log);
         Path lib = Files.move(home.resolve("console/target/unlinted/jars/WEB-INF/lib"), next.resolve("lib"));
-        try (DirectoryStream<Path> kit =
-                Files.newDirectoryStream(home.resolve("testkit/target/unlinted"), "testkit-*.jar")) {
-            for (Path jar : kit) {
-                Files.copy(jar, lib.resolve(jar.getFileName()));
+        for (String module : List.of("cli", "testkit")) {
+            try (DirectoryStream<Path> jars =
+                    Files.newDirectoryStream(home.resolve(module + "/target/unlinted"), module + "-*.jar")) {
+                for (Path jar : jars) {
+                    if (!jar.toString().endsWith("-tests.jar")) {
+                        Files.copy(jar, lib.resolve(jar.getFileName()));
+                    }
+                }
             }
         }
         Files.move(next, dist);

@@ -10,7 +10,7 @@
   </parent>
   <artifactId>broker-server</artifactId>
   <name>Highwater broker-server</name>
-  <description>Vert.x sockets, handlers, partitions, metrics, HTTP, boot and command line.</description>
+  <description>Vert.x sockets, handlers, partitions, metrics, HTTP and boot.</description>
 
   <properties>
     <!-- These tests often wait, so three JVMs fit on two cores. -->
@@ -176,8 +176,13 @@
               <skip>false</skip>
               <includes>
                 <include>io/highwater/controlplane/ImageBuilder*.class</include>
-                <include>io/highwater/broker/cli/PortVisitor.class</include>
-                <include>io/highwater/broker/config/TestContainer.class</include>
+                <include>io/highwater/broker/boot/NewLeaders*.class</include>
+                <include>io/highwater/broker/fuzz/Input*.class</include>
+                <include>io/highwater/broker/fuzz/Mutator*.class</include>
+                <include>io/highwater/broker/fuzz/Parser*.class</include>
+                <include>io/highwater/broker/metrics/watch/FailTestOnStall*.class</include>
+                <include>io/highwater/broker/net/LogLines*.class</include>
+                <include>io/highwater/broker/time/AwaitDefaults*.class</include>
                 <include>io/highwater/broker/net/Loopback.class</include>
                 <include>io/highwater/broker/security/TestCertificate.class</include>
                 <include>io/highwater/broker/security/TestCertificates.class</include>

@@ -41,6 +41,13 @@
     </dependency>
     <dependency>
       <groupId>io.highwater</groupId>
+      <artifactId>cli</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.highwater</groupId>
       <artifactId>broker-server</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>

@@ -18,6 +18,11 @@
       <artifactId>broker-server</artifactId>
     </dependency>
     <dependency>
+      <!-- For the logging, the balancer's client, and the command testkit. -->
+      <groupId>io.highwater</groupId>
+      <artifactId>cli</artifactId>
+    </dependency>
+    <dependency>
       <!-- The live view and /api at TestBroker.httpPort(). -->
       <groupId>io.highwater</groupId>
       <artifactId>console</artifactId>

@@ -23,6 +23,7 @@
     <dependency><groupId>io.highwater</groupId><artifactId>tiering</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.highwater</groupId><artifactId>broker-server</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.highwater</groupId><artifactId>console</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.highwater</groupId><artifactId>cli</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.highwater</groupId><artifactId>testkit</artifactId><version>${project.version}</version></dependency>
     <!-- With this scope, its tests count, but its own classes are not in the report. -->
     <dependency><groupId>io.highwater</groupId><artifactId>itests</artifactId><version>${project.version}</version><scope>test</scope></dependency>

@@ -92,9 +92,7 @@ class ArchitectureDocumentTest {
 
         for (String layer : layers) {
             try (Stream<Path> files = Files.walk(root.resolve(layer))) {
-                for (Path file : files.filter(Files::isRegularFile)
-                        .filter(each -> !each.endsWith("HighwaterMain.java"))
-                        .toList()) {
+                for (Path file : files.filter(Files::isRegularFile).toList()) {
                     assertThat(IMPORT.matcher(Files.readString(file)).results().map(found -> found.group(1)))
                             .as("the layers that %s uses", file)
                             .isSubsetOf(layers.subList(layers.indexOf(layer), layers.size()));

@@ -64,7 +64,7 @@ public final class NodeInspection {
         return node.controlPlane().image();
     }
 
-    CredentialCache scramUsers() {
+    public CredentialCache scramUsers() {
         return node.controlPlane().credentials().users();
     }
 

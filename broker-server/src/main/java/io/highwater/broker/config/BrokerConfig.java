@@ -82,30 +82,20 @@ public final class BrokerConfig {
      * @throws IOException if the file cannot be read
      */
     public static BrokerConfig load(@Nullable Path file, Map<String, String> overrides) throws IOException {
-        return load(file, overrides, null);
+        return ofGiven(read(file, overrides), file != null);
     }
 
-    /**
-     * The same for the image, where the settings of a broker with ZooKeeper start a {@link LoneBroker}.
-     *
-     * @param notes gets what the user should know of that; null outside the image
-     */
-    public static BrokerConfig load(
-            @Nullable Path file, Map<String, String> overrides, @Nullable Consumer<String> notes) throws IOException {
+    /** The settings that {@link #load} would check. */
+    public static Map<String, String> read(@Nullable Path file, Map<String, String> overrides) throws IOException {
         Map<String, String> given = file == null ? overrides : SettingsFile.read(file, overrides);
         if (file != null && given.isEmpty()) {
             throw new IOException("it has no settings");
         }
-        return ofGiven(given, file != null, notes);
+        return given;
     }
 
     /** @param isFromFile whether the settings describe a whole node, and not only what differs from a single one */
-    static BrokerConfig ofGiven(Map<String, String> given, boolean isFromFile, @Nullable Consumer<String> notes) {
-        if (notes != null && LoneBroker.appliesTo(given)) {
-            LoneBroker lone = new LoneBroker(given, isFromFile);
-            lone.notes().forEach(notes);
-            return of(Defaults.singleNode(lone.settings()));
-        }
+    public static BrokerConfig ofGiven(Map<String, String> given, boolean isFromFile) {
         try {
             return of(isFromFile ? given : Defaults.singleNode(given));
         } catch (InvalidSettingException e) {
@@ -138,7 +128,7 @@ public final class BrokerConfig {
     }
 
     /** For the image: unless the settings name an address, HTTP reaches as far as the listeners. */
-    BrokerConfig withHttpBesideListeners() {
+    public BrokerConfig withHttpBesideListeners() {
         Map<String, String> settings = new LinkedHashMap<>(fromFile);
         settings.computeIfAbsent(HttpConfig.HOST, absent -> http().hostBesideListeners());
         return new BrokerConfig(settings, providedCertificates, clusterDefaults, ofThisBroker);

@@ -6,8 +6,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Default settings for a start without a configuration file. */
-final class Defaults {
-    static final String DATA_DIRECTORY = "./highwater-data";
+public final class Defaults {
+    public static final String DATA_DIRECTORY = "./highwater-data";
 
     private static final String LISTENERS = "listeners";
     private static final String CONTROLLER_ADDRESS = "127.0.0.1:9093";
@@ -37,7 +37,7 @@ final class Defaults {
      * {@link #SINGLE_NODE} with overrides. The node finds its quorum at its own controller listener. If only a listener
      * for clients is given, the controller keeps its default one.
      */
-    static Map<String, String> singleNode(Map<String, String> said) {
+    public static Map<String, String> singleNode(Map<String, String> said) {
         Map<String, String> all = new HashMap<>(SINGLE_NODE);
         all.putAll(said);
         String controllerName = all.getOrDefault("controller.listener.names", "")

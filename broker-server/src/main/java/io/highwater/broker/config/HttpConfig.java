@@ -14,7 +14,7 @@ public record HttpConfig(BrokerConfig config) {
     public static final String LOGIN_REQUIRED = "highwater.http.login.required";
     public static final String METRICS_TOKEN_FILE = "highwater.http.metrics.token.file";
 
-    static final String HOST = "highwater.http.host";
+    public static final String HOST = "highwater.http.host";
 
     /** Whether a visitor without a login gets only the health checks: as set, or else if a listener needs a login. */
     public boolean isLoginRequired() {
@@ -76,7 +76,7 @@ public record HttpConfig(BrokerConfig config) {
     }
 
     private String clientAuth(ListenerEndpoint listener) {
-        return ofListener(listener.name(), DraftSettings.CLIENT_AUTH, "none");
+        return ofListener(listener.name(), Listeners.CLIENT_AUTH, "none");
     }
 
     private List<String> truststore(String listener) {
@@ -86,7 +86,7 @@ public record HttpConfig(BrokerConfig config) {
     }
 
     private String ofListener(String listener, String name, String otherwise) {
-        String own = config.rawValue(DraftSettings.prefixOf(listener) + name);
+        String own = config.rawValue(Listeners.prefixOf(listener) + name);
         return Objects.requireNonNullElse(own == null ? config.rawValue(name) : own, otherwise)
                 .strip();
     }

@@ -67,7 +67,7 @@ public final class Kafka3Settings {
     }
 
     /** Replaces each value of a broker that Kafka 4 refuses by the nearest one that it takes. */
-    static void replaceValues(Map<String, String> settings, Consumer<String> notes) {
+    public static void replaceValues(Map<String, String> settings, Consumer<String> notes) {
         for (String name : List.copyOf(settings.keySet())) {
             String old = settings.getOrDefault(name, "").strip();
             String now = replacementOf(name).apply(old);

@@ -15,14 +15,15 @@ import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the listener settings as Kafka does. Names are compared in upper case. */
-final class Listeners {
-    static final String LISTENERS = "listeners";
-    static final String ADVERTISED = "advertised.listeners";
-    static final String PROTOCOL_MAP = "listener.security.protocol.map";
+public final class Listeners {
+    public static final String LISTENERS = "listeners";
+    public static final String ADVERTISED = "advertised.listeners";
+    public static final String PROTOCOL_MAP = "listener.security.protocol.map";
+    public static final String CLIENT_AUTH = "ssl.client.auth";
     /** The name of the endpoint with the address of the HTTP port in a broker's registration. */
     static final String HTTP = "HIGHWATER_HTTP";
 
-    static final String CONTROLLER_NAMES = "controller.listener.names";
+    public static final String CONTROLLER_NAMES = "controller.listener.names";
 
     private static final Pattern ENDPOINT = Pattern.compile(
             "([^:/]*)://(?:\\[([0-9a-zA-Z.%:_-]*)]|([^:\\[\\]\\s]*|(?:\\p{XDigit}*:){2}[0-9a-zA-Z.%:_-]*)):(-?\\d+)");
@@ -30,7 +31,7 @@ final class Listeners {
     private Listeners() {}
 
     /** The parts of a list in a setting of type string. */
-    static List<String> entries(@Nullable String text) {
+    public static List<String> entries(@Nullable String text) {
         return text == null
                 ? List.of()
                 : Arrays.stream(text.split(",", -1))
@@ -121,7 +122,7 @@ final class Listeners {
         }
     }
 
-    static String upper(String name) {
+    public static String upper(String name) {
         return name.trim().toUpperCase(Locale.ROOT);
     }
 
@@ -143,5 +144,10 @@ final class Listeners {
 
     private static boolean namesSecureProtocol(String name) {
         return name.equals("SSL") || name.equals("SASL_SSL") || name.equals("SASL_PLAINTEXT");
+    }
+
+    /** Begins the names of the settings that hold only for this listener. */
+    public static String prefixOf(String listener) {
+        return "listener.name." + listener.toLowerCase(Locale.ROOT) + ".";
     }
 }

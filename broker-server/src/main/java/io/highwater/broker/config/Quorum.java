@@ -7,9 +7,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Reads the addresses of the controllers. */
-final class Quorum {
-    static final String VOTERS = "controller.quorum.voters";
-    static final String BOOTSTRAP_SERVERS = "controller.quorum.bootstrap.servers";
+public final class Quorum {
+    public static final String VOTERS = "controller.quorum.voters";
+    public static final String BOOTSTRAP_SERVERS = "controller.quorum.bootstrap.servers";
 
     private static final Pattern VOTER = Pattern.compile("(\\d{1,9})@(.+:\\d{1,5})");
 

@@ -87,7 +87,7 @@ public final class SettingsFile {
      *
      * @param name of the setting or variable, for the refusal
      */
-    static String value(String name, String text) {
+    public static String value(String name, String text) {
         String line = text.replace("\r", "").replace("\\\n", "").replace("\n", "\\n");
         int end = line.length();
         while (end > 0 && line.charAt(end - 1) == '\\') {
@@ -103,7 +103,7 @@ public final class SettingsFile {
     }
 
     /** The text of a file with these settings. It is ASCII, so that every encoding reads it alike. */
-    static String write(Map<String, String> settings) {
+    public static String write(Map<String, String> settings) {
         StringBuilder text = new StringBuilder();
         new TreeMap<>(settings)
                 .forEach((name, value) -> text.append(escaped(name).replaceAll("[ =:#!]", "\\\\$0"))

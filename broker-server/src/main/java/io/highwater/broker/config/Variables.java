@@ -19,7 +19,7 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigTransformer;
 
 /** Replaces <code>${provider:path:key}</code> with the values from Kafka's {@code config.providers}. One object serves one change of settings: after a timeout it asks no provider again. */
-final class Variables {
+public final class Variables {
     static final String PROVIDERS = "config.providers";
 
     /** Kafka's controller reads these from the metadata as they are. */
@@ -28,7 +28,7 @@ final class Variables {
     /** For one dynamic setting. The metadata of this node wait meanwhile. */
     static final long MAX_WAIT_MS = 10_000;
 
-    static final long MAX_WAIT_FOR_FILE_MS = 120_000;
+    public static final long MAX_WAIT_FOR_FILE_MS = 120_000;
     private static final Pattern WORD = Pattern.compile("[\\p{L}\\p{N}]+");
 
     /** Limits the threads that providers can keep for ever. Idle ones end. */
@@ -39,7 +39,7 @@ final class Variables {
     private boolean timedOut;
 
     /** @param file only its providers count: with its own, a client could read any file of the node */
-    Variables(Map<String, String> file, long maxWaitMs) {
+    public Variables(Map<String, String> file, long maxWaitMs) {
         this.file = file;
         this.maxWaitMs = maxWaitMs;
     }
@@ -84,7 +84,7 @@ final class Variables {
     }
 
     /** The value of one dynamic setting. Waits for its provider. */
-    String resolve(String name, String value) {
+    public String resolve(String name, String value) {
         if (!areIn(value)) {
             return value;
         }

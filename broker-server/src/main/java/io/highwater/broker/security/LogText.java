@@ -1,6 +1,6 @@
 package io.highwater.broker.security;
 
-/** Shortens text that a client has sent for the log. {@link LogEscaping} keeps it in one line. */
+/** Shortens text that a client has sent for the log. The logging of {@code cli} keeps it in one line. */
 public final class LogText {
     private static final int MAX_LENGTH = 300;
 

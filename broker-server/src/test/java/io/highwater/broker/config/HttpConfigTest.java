@@ -2,7 +2,6 @@ package io.highwater.broker.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.highwater.broker.boot.UpgradeNotes;
 import io.highwater.broker.observe.http.HttpRules;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -47,8 +46,6 @@ class HttpConfigTest {
 
             assertThat(http().isLoginRequired()).isEqualTo(needsLogin);
             assertThat(http().takesCertificates()).isEqualTo(takesCertificates);
-            assertThat(UpgradeNotes.of(http().config()).toString().contains("HTTP needs a login"))
-                    .isEqualTo(needsLogin);
             settings.put(HttpConfig.LOGIN_REQUIRED, "" + !needsLogin);
             assertThat(http().isLoginRequired()).isEqualTo(!needsLogin);
         }
@@ -105,19 +102,6 @@ class HttpConfigTest {
         assertThat(http().config().withHttpBesideListeners().http().host()).isEqualTo(host);
         settings.put(HttpConfig.HOST, "192.0.2.2");
         assertThat(http().config().withHttpBesideListeners().http().host()).isEqualTo("192.0.2.2");
-    }
-
-    @Test
-    void doctorNamesTheCheckOfHostNamesForANodeWithData(@TempDir Path data) throws IOException {
-        settings.put("log.dirs", data.toString());
-        assertThat(UpgradeNotes.of(http().config())).isEmpty();
-
-        Files.createFile(data.resolve("meta.properties"));
-
-        assertThat(UpgradeNotes.of(http().config()))
-                .singleElement()
-                .asString()
-                .contains("highwater.http.allowed.hosts");
     }
 
     private HttpConfig http() {

@@ -2,7 +2,6 @@ package io.highwater.broker.fuzz;
 
 import io.highwater.broker.api.share.ShareBatchParser;
 import io.highwater.broker.api.telemetry.store.TelemetryParsers;
-import io.highwater.broker.cli.CommandLineParser;
 import io.highwater.broker.replicas.LogEndParser;
 import io.highwater.broker.replicas.recovery.ScrubPositionParser;
 import io.highwater.controlplane.format.MetadataFileParser;
@@ -57,8 +56,7 @@ enum FuzzTarget {
                         SettingParsers.values(),
                         SettingParsers.ofTopic(),
                         StoreParsers.address(),
-                        TelemetryParsers.subscription(),
-                        CommandLineParser.of());
+                        TelemetryParsers.subscription());
             case CHECKPOINTS ->
                 List.of(
                         DirectoryParsers.offsets(files),

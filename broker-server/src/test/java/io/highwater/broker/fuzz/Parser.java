@@ -1,5 +1,7 @@
 package io.highwater.broker.fuzz;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.List;
@@ -50,6 +52,21 @@ public record Parser(
     /** For one that takes milliseconds, or flushes files. */
     public Parser slow() {
         return new Parser(name, seeds, reading, declared, baseBytes, bytesPerByte, 20);
+    }
+
+    /** Tries the seeds, and {@link #rounds} mutations of them. {@code -Dseed=N} gives other mutations. */
+    public void checkSeededRound() throws Exception {
+        for (int i = 0; i < seeds.size(); i++) {
+            assertThat(check(seeds.get(i))).as("%s accepts its seed %d", name, i).isTrue();
+        }
+        long seed = Long.getLong("seed", 1);
+        Mutator mutator = new Mutator(seed);
+        for (int round = 0; round < rounds; round++) {
+            Input input = Input.decode(mutator.mutated(seeds.get(round % seeds.size()).encode(0)));
+            assertThatCode(() -> check(input))
+                    .as("%s with -Dseed=%d in round %d", name, seed, round)
+                    .doesNotThrowAnyException();
+        }
     }
 
     /** Returns whether the input is accepted, and throws if the parser breaks a promise. */

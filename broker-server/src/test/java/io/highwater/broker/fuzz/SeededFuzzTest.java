@@ -17,8 +17,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** A short round of each target, without Jazzer. {@code -Dseed=N} gives other inputs. */
 class SeededFuzzTest {
-    private static final long SEED = Long.getLong("seed", 1);
-
     private final SilentLog silence = new SilentLog();
 
     @BeforeEach
@@ -37,20 +35,7 @@ class SeededFuzzTest {
     @Tag("portable")
     void eachParserEndsWithAValueOrItsDeclaredError(FuzzTarget target, @TempDir Path scratch) throws Exception {
         for (Parser parser : target.parsers(scratch)) {
-            List<Input> seeds = parser.seeds();
-            for (int i = 0; i < seeds.size(); i++) {
-                assertThat(parser.check(seeds.get(i)))
-                        .as("%s accepts its seed %d", parser.name(), i)
-                        .isTrue();
-            }
-            Mutator mutator = new Mutator(SEED);
-            for (int round = 0; round < parser.rounds(); round++) {
-                Input input = Input.decode(
-                        mutator.mutated(seeds.get(round % seeds.size()).encode(0)));
-                assertThatCode(() -> parser.check(input))
-                        .as("%s with -Dseed=%d in round %d", parser.name(), SEED, round)
-                        .doesNotThrowAnyException();
-            }
+            parser.checkSeededRound();
         }
     }
 

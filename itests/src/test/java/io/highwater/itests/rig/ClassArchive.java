@@ -32,7 +32,7 @@ final class ClassArchive {
 
     /** Jars of which commands, and nodes with other work than the training, need many more classes. */
     private static final Pattern WHOLE = Pattern.compile(
-            "(wire|storage|replication|control-plane|coordination|broker-server|console|jackson-databind|vertx-core"
+            "(wire|storage|replication|control-plane|coordination|broker-server|console|cli|jackson-databind|vertx-core"
                     + "|kafka-(clients|tools|raft|metadata|group-coordinator))-[\\d.]+jar");
 
     private static final Map<Program, Integer> STARTS = new ConcurrentHashMap<>();

@@ -1,0 +1,78 @@
+package io.highwater.broker.cli;
+
+import io.highwater.broker.boot.Broker;
+import io.highwater.broker.boot.Node;
+import io.highwater.broker.boot.Reason;
+import io.highwater.broker.boot.StartRefusedException;
+import io.highwater.broker.boot.StopRequest;
+import io.highwater.broker.cli.image.StoredPasswords;
+import io.highwater.broker.boot.TestHooks;
+import io.highwater.broker.cli.records.Shell;
+import io.highwater.broker.config.BrokerConfig;
+import io.highwater.broker.cli.image.ImageFormat;
+import io.highwater.broker.cli.image.ImageSettings;
+import io.highwater.controlplane.ControlPlaneException;
+import io.highwater.controlplane.format.NodeFormat;
+import io.highwater.storage.dir.DirectoryIdentity;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The node that a container describes. {@code doctor} and {@code start} get the same configuration and options from it. */
+record ImageNode(ImageSettings settings, ImageFormat format, BrokerConfig config) {
+    static ImageNode of(ImageSettings settings) {
+        ImageFormat format = settings.format();
+        return new ImageNode(settings, format, settings.config(format));
+    }
+
+    /** Gives this node to {@code start} or {@code doctor}, and returns that command. */
+    Command configure(NodeOptions node) throws WrongUsageException {
+        return parse(node, formats() ? List.of("--format") : List.of());
+    }
+
+    /** Only the first format of the metadata log can add users. */
+    void storeFirstUsers(Shell shell) throws Exception {
+        if (format.users().isEmpty() || hasMetadataLog()) {
+            return;
+        }
+        List<String> options = new ArrayList<>(List.of("--ignore-formatted"));
+        format.users().forEach(user -> options.addAll(List.of("--add-scram", user.asOption())));
+        int unused = parse(new FormatCommand().node, options).execute(shell, DefaultCluster.ofThisFolder(shell));
+    }
+
+    /** Starts the formatted node. A broker from ZooKeeper's time takes the settings of topics that Kafka 3 took. */
+    Broker start(StopRequest stop) {
+        return Broker.start(
+                config, settings.origin(), stop, settings.isLoneBroker() ? TestHooks.KAFKA_3_TOPICS : TestHooks.NONE);
+    }
+
+    /** What only the metadata of the running node show. */
+    List<String> warnings(Broker started) {
+        return config.isBroker() ? StoredPasswords.warnings(started, settings.scramUsers()) : List.of();
+    }
+
+    /**
+     * A new volume is formatted at each start, as in Bitnami's image. Not so a separate one for the metadata log of the
+     * only voter, which has nowhere to copy that from.
+     */
+    private boolean formats() {
+        try {
+            return format.isNew() || hasMetadataLog() || !NodeFormat.formatsAtStart(Node.settings(config));
+        } catch (ControlPlaneException e) {
+            throw new StartRefusedException(Reason.of(e), e);
+        }
+    }
+
+    private boolean hasMetadataLog() {
+        return Files.exists(config.metadataLogDir().resolve(DirectoryIdentity.FILE_NAME));
+    }
+
+    private Command parse(NodeOptions node, List<String> formatOptions) throws WrongUsageException {
+        List<String> words = new ArrayList<>(formatOptions);
+        if (!words.isEmpty()) {
+            words.addAll(format.voterOptions());
+        }
+        node.image = this;
+        return node.command.parse(words);
+    }
+}
