@@ -176,6 +176,7 @@
               <skip>false</skip>
               <includes>
                 <include>io/highwater/controlplane/ImageBuilder*.class</include>
+                <include>io/highwater/broker/api/TestCluster*.class</include>
                 <include>io/highwater/broker/boot/NewLeaders*.class</include>
                 <include>io/highwater/broker/fuzz/Input*.class</include>
                 <include>io/highwater/broker/fuzz/Mutator*.class</include>

@@ -24,6 +24,10 @@
     </dependency>
     <dependency>
       <groupId>io.highwater</groupId>
+      <artifactId>console</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.highwater</groupId>
       <artifactId>broker-server</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>

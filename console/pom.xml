@@ -10,7 +10,7 @@
   </parent>
   <artifactId>console</artifactId>
   <name>Highwater console</name>
-  <description>The live view and step mode: a plug-in of the broker.</description>
+  <description>The live view, why, the search for records and step mode: a plug-in of the broker.</description>
 
   <dependencies>
     <dependency>

@@ -64,7 +64,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which package may use which. Runs here because this module sees all others except the console. */
+/** Which package may use which. Runs here because this module sees all others. */
 class ArchitectureTest {
     private static final String ROOT = "io.highwater.";
 
@@ -451,7 +451,7 @@ class ArchitectureTest {
     void onlyPeerRequestBuildsRequestsAboutRecords() {
         check(noClasses()
                 .that()
-                .resideInAPackage(ROOT + "broker..")
+                .resideInAnyPackage(ROOT + "broker..", ROOT + "console..")
                 .and()
                 .resideOutsideOfPackages(ROOT + "broker.replicas.fetcher", ROOT + "broker.cli..")
                 .and()

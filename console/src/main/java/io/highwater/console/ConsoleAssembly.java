@@ -1,5 +1,11 @@
 package io.highwater.console;
 
+import io.highwater.console.why.Inquiry;
+import io.highwater.console.why.SetbackWatch;
+import io.highwater.console.records.RecordSearches;
+import io.highwater.broker.observe.plugin.BrokerParts;
+import java.util.function.Consumer;
+import java.util.concurrent.atomic.AtomicReference;
 import io.highwater.broker.observe.http.AnswerThread;
 import io.highwater.broker.observe.plugin.Console;
 import io.highwater.broker.observe.plugin.ConsoleContext;
@@ -28,6 +34,19 @@ public final class ConsoleAssembly implements ConsolePlugin {
     public Console create(ConsoleContext node) {
         AnswerThread thread = node.thread();
         int nodeId = node.config().nodeId();
+        Inquiry why = new Inquiry(
+                node.status(), node.peers(), node.image(), node.quorum(), Clock.SYSTEM::wallMs, thread, node.dependsOnClient());
+        AtomicReference<@Nullable RecordSearches> records = new AtomicReference<>();
+        Consumer<BrokerParts> onBroker = broker -> {
+            SetbackWatch setbacks = new SetbackWatch(why, broker.groups(), broker.marks());
+            var unused = thread.every(SetbackWatch.PERIOD_MS, setbacks::look);
+            RecordSearches searches = new RecordSearches(broker.reads().apply(RecordSearches.maxBatchBytes()));
+            broker.atStop().accept(searches::close);
+            records.set(searches);
+        };
+        if (node.config().http().port() < 0) {
+            return new Console(onBroker, List.of(), null);
+        }
         StepMode stepMode = node.config().getBoolean("highwater.step.enabled")
                 ? new StepMode(
                         nodeId, id -> topicName(node.image().get(), id), node.lagCheck(), Clock.SYSTEM::monotonicMs)
@@ -48,9 +67,10 @@ public final class ConsoleAssembly implements ConsolePlugin {
                 Clock.SYSTEM::wallMs,
                 thread);
         return new Console(
+                onBroker,
                 List.of(
-                        new WhyRoute(node.why(), steps, thread),
-                        new RecordsRoute(node),
+                        new WhyRoute(why, steps, thread),
+                        new RecordsRoute(node, records::get),
                         new SettingsRoute(node),
                         new HistoryRoute(node),
                         new ApiRoutes(view, steps, new LiveStreams(view, thread), thread),

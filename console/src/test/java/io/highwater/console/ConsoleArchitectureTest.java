@@ -23,10 +23,8 @@ class ConsoleArchitectureTest {
                 .resideInAnyPackage(
                         "io.highwater.broker.boot..",
                         "io.highwater.broker.net..",
-                        "io.highwater.broker.peer..",
                         "io.highwater.broker.replicas..",
-                        "io.highwater.storage..",
-                        "io.highwater.coordination..")
+                        "io.highwater.storage.log..")
                 .check(CLASSES);
     }
 
@@ -34,7 +32,7 @@ class ConsoleArchitectureTest {
     void answersAreMergedWithoutVertx() {
         classes()
                 .that()
-                .resideInAPackage(CONSOLE + ".view..")
+                .resideInAnyPackage(CONSOLE + ".view..", CONSOLE + ".why..")
                 .should()
                 .onlyDependOnClassesThat()
                 .resideOutsideOfPackages("io.netty..", "io.vertx..")

@@ -104,7 +104,7 @@ final class BrokerAssembly {
                 stateTopics,
                 replicas.health()::facts,
                 replicas.disk());
-        status.callListeners(replicas.peers(), steps);
+        status.callListeners(replicas.peers(), groups, steps);
     }
 
     /** The router for requests of clients and other brokers. */

@@ -1,5 +1,7 @@
 package io.highwater.broker.boot;
 
+import io.netty.channel.EventLoopGroup;
+import io.highwater.broker.observe.plugin.BrokerParts;
 import io.highwater.broker.api.RequestInterceptor;
 import io.highwater.broker.api.RequestRouter;
 import io.highwater.broker.api.groups.StateTopics;
@@ -32,7 +34,6 @@ import io.highwater.broker.observe.lint.LintWatch;
 import io.highwater.broker.observe.plugin.Console;
 import io.highwater.broker.observe.plugin.ConsoleContext;
 import io.highwater.broker.observe.plugin.ConsolePlugin;
-import io.highwater.broker.observe.records.RecordSearches;
 import io.highwater.broker.observe.status.BrokerStatus;
 import io.highwater.broker.observe.status.CommitMarks;
 import io.highwater.broker.observe.status.ConditionLog;
@@ -41,8 +42,6 @@ import io.highwater.broker.observe.status.LogOutlines;
 import io.highwater.broker.observe.status.NodeFactSource;
 import io.highwater.broker.observe.status.RebalanceSeries;
 import io.highwater.broker.observe.status.UnfinishedRecords;
-import io.highwater.broker.observe.why.Inquiry;
-import io.highwater.broker.observe.why.SetbackWatch;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.peer.PeerConnector;
 import io.highwater.broker.peer.PeerRequests;
@@ -66,6 +65,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Creates the parts that report the state of a node, and the console if its jar is on the class path. */
 final class StatusAssembly {
+    private static final long READERS_PERIOD_MS = 15_000;
+
     private final NodeParts node;
     private final Journal journal = new Journal(Clock.SYSTEM::wallMs);
     private final IsrHistory isrHistory = new IsrHistory(Clock.SYSTEM::wallMs);
@@ -79,10 +80,9 @@ final class StatusAssembly {
     private final AnswerThread thread;
     private final TopicSettings settings;
     private final LintWatch lint;
-    private final Inquiry why;
     private final Console console;
     private final @Nullable HttpLogins logins;
-    private volatile @Nullable RecordSearches records;
+    private final CommitMarks marks = new CommitMarks(Clock.SYSTEM::monotonicMs);
     private volatile Supplier<Collection<Partition>> hosted = List::of;
 
     /** Creates all parts, and adds to {@code steps} how to stop each of them. */
@@ -124,18 +124,7 @@ final class StatusAssembly {
         settings = new TopicSettings(name -> node.live().current().value(name));
         lint = new LintWatch(status, controlPlane::image, settings, Clock.SYSTEM::wallMs);
         node.metrics().add(lint);
-        why = new Inquiry(
-                status,
-                peers,
-                controlPlane::image,
-                controlPlane::quorumState,
-                Clock.SYSTEM::wallMs,
-                thread,
-                name -> config.brokerListeners().stream()
-                        .anyMatch(each -> each.name().equals(name) && ReachedAddress.isAdvertised(config, each)));
-        console = config.http().port() < 0
-                ? Console.NONE
-                : console(new ConsoleContext(
+        console = console(new ConsoleContext(
                         config,
                         node.live()::current,
                         node.vertx(),
@@ -144,8 +133,9 @@ final class StatusAssembly {
                         controlPlane::image,
                         controlPlane::activeController,
                         settings,
-                        why,
-                        () -> records,
+                        controlPlane::quorumState,
+                        name -> config.brokerListeners().stream()
+                                .anyMatch(each -> each.name().equals(name) && ReachedAddress.isAdvertised(config, each)),
                         laggedMs ->
                                 hosted.get().forEach(each -> each.leaderSide().skipLagLimit(laggedMs)),
                         HttpAssembly.whyNoRecords(config),
@@ -265,7 +255,6 @@ final class StatusAssembly {
         conditions.add(() -> stateTopics.refusals(node.controlPlane().image()));
         conditions.add(limit::conditions);
         hosted = partitions::hosted;
-        CommitMarks marks = new CommitMarks(Clock.SYSTEM::monotonicMs);
         ReaderWatch readers = node.metrics().traffic().readers();
         status.serves(
                 partitions,
@@ -285,11 +274,7 @@ final class StatusAssembly {
                 new LogOutlines(partitions, node.live()::current, task -> workers.run(task::run)));
         var unused = thread.every(LintWatch.PERIOD_MS, lint::look);
         node.metrics().add(new RebalanceSeries(groups));
-        SetbackWatch setbacks = new SetbackWatch(why, groups, marks);
-        var unusedToo = thread.every(SetbackWatch.PERIOD_MS, () -> {
-            readers.expire();
-            setbacks.look();
-        });
+        var unusedToo = thread.every(READERS_PERIOD_MS, readers::expire);
     }
 
     /** Begins to record the last hour, if HTTP can show it. The result needs the changes of the metadata. */
@@ -308,20 +293,17 @@ final class StatusAssembly {
         });
     }
 
-    /** From now on the console can read records, and this broker can get tickets for the HTTP ports of others. */
-    void callListeners(PeerConnector connector, StartSteps steps) {
+    /** From now on the console can watch groups and read records, and this broker can get tickets for the HTTP ports of others. */
+    void callListeners(PeerConnector connector, GroupCoordination groups, StartSteps steps) {
         PeerRequests tickets = new PeerRequests("http-tickets", node.vertx(), node.config(), connector);
         steps.done("requests for tickets", tickets::close);
         peers.getTicketsBy(tickets);
-        PeerRequests reads = new PeerRequests(
-                "live-view",
-                node.vertx(),
-                node.config(),
-                connector,
-                ((VertxInternal) node.vertx()).nettyEventLoopGroup(),
-                RecordSearches.maxBatchBytes());
-        RecordSearches searches = new RecordSearches(reads);
-        steps.done("reads of the live view", searches::close);
-        records = searches;
+        EventLoopGroup loops = ((VertxInternal) node.vertx()).nettyEventLoopGroup();
+        console.onBroker()
+                .accept(new BrokerParts(
+                        groups,
+                        marks,
+                        maxBytes -> new PeerRequests("live-view", node.vertx(), node.config(), connector, loops, maxBytes),
+                        stop -> steps.done("reads of the live view", stop::run)));
     }
 }

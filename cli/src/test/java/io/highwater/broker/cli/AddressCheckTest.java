@@ -3,9 +3,9 @@ package io.highwater.broker.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.broker.observe.http.Json;
-import io.highwater.broker.observe.why.Advertised;
-import io.highwater.broker.observe.why.Advertised.Address;
-import io.highwater.broker.observe.why.WhyReport;
+import io.highwater.console.why.Advertised;
+import io.highwater.console.why.Advertised.Address;
+import io.highwater.console.why.WhyReport;
 import io.vertx.core.json.JsonObject;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -1,5 +1,6 @@
 package io.highwater.console.http;
 
+import java.util.function.Supplier;
 import io.highwater.broker.observe.http.Answers;
 import io.highwater.broker.observe.http.BadRequestException;
 import io.highwater.broker.observe.http.ClientAccount;
@@ -8,12 +9,12 @@ import io.highwater.broker.observe.http.HttpRoutes;
 import io.highwater.broker.observe.http.JsonAnswers;
 import io.highwater.broker.observe.http.Route;
 import io.highwater.broker.observe.plugin.ConsoleContext;
-import io.highwater.broker.observe.records.PartName;
-import io.highwater.broker.observe.records.RecordQuery;
-import io.highwater.broker.observe.records.RecordSearches;
-import io.highwater.broker.observe.records.SearchCursor;
-import io.highwater.broker.observe.records.SearchReport;
-import io.highwater.broker.observe.records.ShownRecord;
+import io.highwater.console.records.PartName;
+import io.highwater.console.records.RecordQuery;
+import io.highwater.console.records.RecordSearches;
+import io.highwater.console.records.SearchCursor;
+import io.highwater.console.records.SearchReport;
+import io.highwater.console.records.ShownRecord;
 import io.highwater.console.view.ClusterReport;
 import io.highwater.controlplane.TopicView;
 import io.vertx.core.http.HttpServerRequest;
@@ -43,10 +44,12 @@ public final class RecordsRoute implements HttpRoutes {
     }
 
     private final ConsoleContext node;
+    private final Supplier<@Nullable RecordSearches> records;
     private final JsonAnswers answers;
 
     /** Reads nothing yet. */
-    public RecordsRoute(ConsoleContext node) {
+    public RecordsRoute(ConsoleContext node, Supplier<@Nullable RecordSearches> records) {
+        this.records = records;
         this.node = node;
         this.answers = new JsonAnswers(node.thread());
     }
@@ -110,7 +113,7 @@ public final class RecordsRoute implements HttpRoutes {
 
     private void answer(HttpServerRequest request, BiFunction<RecordSearches, BooleanSupplier, CompletionStage<?>> work)
             throws BadRequestException {
-        RecordSearches searches = node.records().get();
+        RecordSearches searches = records.get();
         if (searches == null) {
             throw new BadRequestException(UNAVAILABLE, "this node does not serve as a broker; ask one that does");
         }

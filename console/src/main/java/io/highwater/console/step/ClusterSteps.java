@@ -1,8 +1,8 @@
 package io.highwater.console.step;
 
 import io.highwater.broker.inspection.Cause;
-import io.highwater.broker.observe.why.WhyReport;
-import io.highwater.broker.observe.why.WhyReport.Finding;
+import io.highwater.console.why.WhyReport;
+import io.highwater.console.why.WhyReport.Finding;
 import io.highwater.console.view.BrokerAnswers;
 import io.highwater.controlplane.BrokerView;
 import io.highwater.controlplane.ClusterImage;

@@ -4,7 +4,7 @@ import io.highwater.broker.observe.history.BrokerHistory;
 import io.highwater.broker.observe.history.BrokerHistory.Lag;
 import io.highwater.broker.observe.history.BrokerHistory.Sample;
 import io.highwater.broker.observe.history.History;
-import io.highwater.broker.observe.why.SetbackWatch;
+import io.highwater.console.why.SetbackWatch;
 import java.util.List;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;

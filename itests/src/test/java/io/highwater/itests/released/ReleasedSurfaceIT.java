@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.broker.inspection.LeaderState;
 import io.highwater.broker.observe.http.Json;
-import io.highwater.broker.observe.why.WhyReport;
+import io.highwater.console.why.WhyReport;
 import io.highwater.console.view.PartitionReport;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,12 +1,13 @@
 package io.highwater.broker.observe.plugin;
 
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import io.highwater.controlplane.QuorumState;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.TopicSettings;
 import io.highwater.broker.observe.http.AnswerThread;
 import io.highwater.broker.observe.http.HttpPeers;
-import io.highwater.broker.observe.records.RecordSearches;
 import io.highwater.broker.observe.status.BrokerStatus;
-import io.highwater.broker.observe.why.Inquiry;
 import io.highwater.controlplane.ClusterImage;
 import io.vertx.core.Vertx;
 import java.util.function.IntSupplier;
@@ -24,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * @param image the cluster's metadata, the newest
  * @param controllerId the active controller, -1 if it is not known
  * @param topicSettings how topics are set
- * @param why says why groups rebalance or stand still
- * @param records finds records; null until the node serves as a broker
+ * @param quorum asks for the state of the controllers
+ * @param dependsOnClient whether a listener of that name advertises the address at which each client has reached it
  * @param lagCheck for step mode: the leaders here check their followers once, with this limit in milliseconds
  * @param whyNoRecords why records are shown to nobody; null if they are shown
  * @param thread where answers are put together
@@ -39,8 +40,8 @@ public record ConsoleContext(
         Supplier<ClusterImage> image,
         IntSupplier controllerId,
         TopicSettings topicSettings,
-        Inquiry why,
-        Supplier<@Nullable RecordSearches> records,
+        Supplier<CompletionStage<QuorumState>> quorum,
+        Predicate<String> dependsOnClient,
         LongConsumer lagCheck,
         @Nullable String whyNoRecords,
         AnswerThread thread) {}

@@ -1,7 +1,7 @@
 package io.highwater.broker.interleaving.judge;
 
 import io.highwater.broker.interleaving.schedule.Accesses;
-import io.highwater.broker.observe.records.SearchedBatches;
+import io.highwater.broker.peer.FetchedBatch;
 import io.highwater.wire.frame.LeasedRecords;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -59,7 +59,10 @@ public record Fetched(long offset, PartitionData data, List<RecordBatch> batches
                 batches.isEmpty() || nextOffset() <= bound,
                 "a response has records up to " + nextOffset() + ", beyond its bound of " + bound);
         if (filters && !isCorrupt) {
-            List<SeenRecord> found = SeenRecord.of(SearchedBatches.notAborted(data));
+            List<SeenRecord> found = SeenRecord.of(FetchedBatch.of(data, true).stream()
+                    .filter(batch -> batch.outcome() != FetchedBatch.Outcome.ABORTED)
+                    .<RecordBatch>map(batch -> MemoryRecords.readableRecords(batch.bytes()).firstBatch())
+                    .toList());
             Truth.checkNotAborted("the record search", found);
             truth.checkComplete("the record search", found, offset, nextOffset());
         }

@@ -1,0 +1,236 @@
+package io.highwater.console.records;
+
+import io.highwater.broker.peer.FetchedBatch;
+import io.highwater.console.records.SearchReport.Skipped;
+import io.highwater.controlplane.PartitionView;
+import io.highwater.coordination.history.Phrases;
+import io.highwater.storage.segment.BatchHeader;
+import io.highwater.storage.validation.RecordPreviews;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
+
+/** Reads on in one partition, for one step of a search. The thread of searches. */
+final class PartitionScan {
+    /** With so many gaps, the rest waits for the next step. */
+    private static final int MAX_SKIPPED = 4;
+
+    /** A backward search fetches at most so many times the offsets of its last fetch. */
+    private static final int MAX_GROWTH = 16;
+
+    private final PartitionView partition;
+    private final RecordQuery query;
+    private final LeaderReads leaders;
+    private final RecordPreviews previews;
+    private final List<Skipped> skipped = new ArrayList<>();
+
+    /** The unread offsets; see {@link SearchCursor.Range}. */
+    private long fromOffset;
+
+    private long endOffset;
+    private int window;
+
+    private long leftAtFirst;
+    private long fetchedBytes;
+
+    PartitionScan(
+            PartitionView partition,
+            SearchCursor.Range range,
+            RecordQuery query,
+            LeaderReads leaders,
+            RecordPreviews previews) {
+        this.partition = partition;
+        this.query = query;
+        this.leaders = leaders;
+        this.previews = previews;
+        this.fromOffset = range.fromOffset();
+        this.endOffset = range.endOffset();
+        this.window = range.window();
+        this.leftAtFirst = left();
+    }
+
+    /**
+     * Adds matches in the direction of the search, until there are enough, or about {@code maxBytes} are read, or the
+     * time is over. What it has found before a failure stays valid.
+     */
+    void read(List<FoundRecord> found, long maxBytes, BooleanSupplier isLate) throws IOException {
+        fitToLog();
+        leftAtFirst = left();
+        long readBefore = previews.readBytes();
+        BooleanSupplier isDone = () -> left() == 0
+                || found.size() >= query.limit()
+                || skipped.size() >= MAX_SKIPPED
+                || (passed() > 0 && Math.max(fetchedBytes, previews.readBytes() - readBefore) >= maxBytes);
+        while (!isDone.getAsBoolean()) {
+            if (query.isBackward()) {
+                fetchBackward(found, isDone);
+            } else {
+                fetchForward(found, isDone);
+            }
+            if (isLate.getAsBoolean()) {
+                return;
+            }
+        }
+    }
+
+    /** The answer has no room for this match, so a later step finds it again. */
+    void unread(long offset) {
+        fromOffset = Math.min(fromOffset, offset);
+        endOffset = Math.max(endOffset, offset + 1);
+    }
+
+    SearchCursor.Range range() {
+        return new SearchCursor.Range(partition.index(), fromOffset, endOffset, window);
+    }
+
+    boolean hasEnded() {
+        return fromOffset >= 0 && left() == 0 && query.origin() != RecordQuery.Origin.NOW;
+    }
+
+    long left() {
+        return endOffset - fromOffset;
+    }
+
+    long passed() {
+        return leftAtFirst - left();
+    }
+
+    /** Without those that a later step reaches again. */
+    Stream<Skipped> skipped() {
+        return skipped.stream().filter(each -> each.firstOffset() < fromOffset || each.endOffset() > endOffset);
+    }
+
+    private void fitToLog() throws IOException {
+        long logStart = leaders.offset(partition, ListOffsetsRequest.EARLIEST_TIMESTAMP);
+        long highWatermark = leaders.offset(partition, ListOffsetsRequest.LATEST_TIMESTAMP);
+        if (fromOffset < 0) {
+            long first = switch (query.origin()) {
+                case START, END -> logStart;
+                case OFFSET -> query.at();
+                case TIME -> leaders.offset(partition, query.at());
+                case NOW -> highWatermark;
+            };
+            fromOffset = first < 0 ? highWatermark : first;
+            endOffset = highWatermark;
+        }
+        if (endOffset > highWatermark) {
+            skip(highWatermark, endOffset, "the log was truncated");
+        }
+        endOffset = query.origin() == RecordQuery.Origin.NOW ? highWatermark : Math.min(endOffset, highWatermark);
+        long kept = Math.min(Math.max(fromOffset, logStart), endOffset);
+        skip(fromOffset, kept, "they have been deleted");
+        fromOffset = kept;
+    }
+
+    private void fetchForward(List<FoundRecord> found, BooleanSupplier isDone) throws IOException {
+        List<FetchedBatch> batches;
+        try {
+            batches = leaders.fetch(partition, fromOffset);
+        } catch (LeaderReads.LargeBatchException e) {
+            // Where the batch ends is not known.
+            skip(fromOffset, fromOffset + 1, String.valueOf(e.getMessage()));
+            fromOffset++;
+            return;
+        }
+        for (int i = 0; i < batches.size() && !isDone.getAsBoolean(); i++) {
+            FetchedBatch batch = batches.get(i);
+            scan(batch, fromOffset, match -> found.add(match) && found.size() < query.limit());
+            long reached = found.size() < query.limit() ? batch.endOffset() : lastOffset(found) + 1;
+            fromOffset = Math.max(fromOffset, Math.min(reached, endOffset));
+        }
+    }
+
+    /** A log can only be read forward. So this guesses how far before the end a fetch may begin, and still reach it. */
+    private void fetchBackward(List<FoundRecord> found, BooleanSupplier isDone) throws IOException {
+        int offsets = (int) Math.min(window, left());
+        long first = endOffset - offsets;
+        List<FetchedBatch> batches;
+        try {
+            batches = leaders.fetch(partition, first);
+        } catch (LeaderReads.LargeBatchException e) {
+            if (offsets == 1) {
+                skip(first, endOffset, String.valueOf(e.getMessage()));
+                endOffset = first;
+            }
+            window = Math.max(1, offsets / 2);
+            return;
+        } catch (IOException e) {
+            window = Math.max(1, offsets / 2); // the records after a damaged one can still be read
+            throw e;
+        }
+        long missing = endOffset - batches.get(batches.size() - 1).endOffset();
+        if (missing > 0) {
+            window = (int) Math.min(missing, offsets / 2);
+            return;
+        }
+        long bytesBefore = fetchedBytes;
+        long endBefore = endOffset;
+        for (int i = batches.size() - 1; i >= 0 && !isDone.getAsBoolean(); i--) {
+            long begin = i > 0
+                    ? batches.get(i - 1).endOffset()
+                    : Math.min(first, BatchHeader.baseOffset(batches.get(0).bytes(), 0));
+            if (begin < endOffset) {
+                scanBackward(batches.get(i), Math.max(begin, fromOffset), found);
+            }
+        }
+        double growth = Math.min(MAX_GROWTH, 0.8 * LeaderReads.FETCH_BYTES / (fetchedBytes - bytesBefore));
+        window = (int) Math.max(1, (endBefore - endOffset) * growth);
+    }
+
+    private void scanBackward(FetchedBatch batch, long begin, List<FoundRecord> found) {
+        int room = query.limit() - found.size();
+        ArrayDeque<FoundRecord> newest = new ArrayDeque<>();
+        scan(batch, begin, match -> {
+            if (newest.size() == room) {
+                newest.removeLast();
+            }
+            return newest.offerFirst(match);
+        });
+        found.addAll(newest);
+        endOffset = found.size() < query.limit() ? begin : lastOffset(found);
+    }
+
+    private void scan(FetchedBatch batch, long begin, Predicate<FoundRecord> wantsMore) {
+        long end = Math.min(endOffset, batch.endOffset());
+        // A fetch in a gap of compaction brings the batch after it, whose size must not keep the window small.
+        if (BatchHeader.baseOffset(batch.bytes(), 0) < end) {
+            fetchedBytes += batch.bytes().remaining();
+        }
+        try {
+            previews.read(
+                    batch.bytes(),
+                    begin,
+                    end,
+                    match -> wantsMore.test(new FoundRecord(partition.index(), match, batch.outcome())));
+        } catch (IOException | RuntimeException e) {
+            skip(begin, end, Phrases.cut(String.valueOf(e.getMessage())));
+        }
+    }
+
+    private void skip(long first, long end, String reason) {
+        if (first >= end) {
+            return;
+        }
+        Skipped last = skipped.isEmpty() ? null : skipped.get(skipped.size() - 1);
+        if (last != null && last.reason().equals(reason) && (last.endOffset() == first || last.firstOffset() == end)) {
+            skipped.set(
+                    skipped.size() - 1,
+                    new Skipped(
+                            partition.index(),
+                            Math.min(first, last.firstOffset()),
+                            Math.max(end, last.endOffset()),
+                            reason));
+        } else {
+            skipped.add(new Skipped(partition.index(), first, end, reason));
+        }
+    }
+
+    private static long lastOffset(List<FoundRecord> found) {
+        return found.get(found.size() - 1).preview().offset();
+    }
+}

@@ -1,0 +1,145 @@
+package io.highwater.console.records;
+
+import io.highwater.broker.limits.memory.HeapBound;
+import io.highwater.broker.observe.http.BadRequestException;
+import io.highwater.broker.peer.PeerRequests;
+import io.highwater.broker.thread.Threads;
+import io.highwater.broker.time.Clock;
+import io.highwater.controlplane.TopicView;
+import io.highwater.storage.validation.RecordPreview;
+import io.highwater.storage.validation.RecordPreviews.Limits;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the steps of all searches of a node, one at a time. So they take at most one core, and hold one fetch response.
+ * Any thread.
+ */
+public final class RecordSearches implements AutoCloseable {
+    /** After this time a step begins no further fetch. */
+    private static final long STEP_MS = 5_000;
+
+    /** Of each record of a step. */
+    private static final Limits PREVIEW = new Limits(1_024, 1_024, 16, 0);
+
+    /** Of one record that the page shows whole. */
+    private static final Limits WHOLE = new Limits(256 << 10, 256 << 10, 1_000, 256 << 10);
+
+    private static final int MAX_WAITING = 16;
+    private static final int NOT_FOUND = 404;
+    private static final int UNPROCESSABLE = 422;
+    private static final int UNAVAILABLE = 503;
+
+    private final PeerRequests peers;
+    private final ExecutorService thread = new ThreadPoolExecutor(
+            1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(MAX_WAITING), Threads.named("highwater-searches"));
+
+    /** Used by that thread. */
+    private final LeaderReads.Sender sender;
+
+    /** Starts no thread yet. The responses of {@code peers} are limited to {@link #maxBatchBytes}. */
+    public RecordSearches(PeerRequests peers) {
+        this.peers = peers;
+        this.sender = new SingleRequests(peers::send);
+    }
+
+    /** Of a batch as it is stored, and of a whole value. */
+    public static int maxBatchBytes() {
+        return (int) HeapBound.SEARCHED_BATCH.bytes();
+    }
+
+    /**
+     * One step.
+     *
+     * @param cursor null for the first one
+     * @param isGone whether the client has gone, which ends the step early
+     */
+    public CompletionStage<SearchReport> step(
+            TopicView topic, RecordQuery query, @Nullable SearchCursor cursor, BooleanSupplier isGone) {
+        return submit(isGone, isLate -> {
+            var step = new SearchStep(sender, topic, query, cursor, PREVIEW);
+            var unused = step.run(isLate);
+            return step.report();
+        });
+    }
+
+    /** One record as the page shows it. Fails with a {@link BadRequestException} that says why there is none. */
+    public CompletionStage<ShownRecord> record(TopicView topic, int partition, long offset, BooleanSupplier isGone) {
+        return submit(
+                isGone,
+                isLate -> ShownRecord.of(read(topic, partition, offset, WHOLE, isLate), RecordQuery.Matching.SHOWN));
+    }
+
+    /** All bytes of one part of a record. Fails in the same way. */
+    public CompletionStage<ByteBuffer> bytes(
+            TopicView topic, int partition, long offset, PartName name, BooleanSupplier isGone) {
+        return submit(isGone, isLate -> {
+            RecordPreview.Part part = name.in(read(topic, partition, offset, name.limits(maxBatchBytes()), isLate)
+                    .preview());
+            if (part == null) {
+                throw refusal(NOT_FOUND, "the " + name + " at offset " + offset + " is null");
+            }
+            if (part.start().remaining() < part.sizeBytes()) {
+                throw refusal(
+                        UNPROCESSABLE,
+                        "the " + name + " has over " + (maxBatchBytes() >> 20) + " MiB; read it with a consumer");
+            }
+            return part.start();
+        });
+    }
+
+    private FoundRecord read(TopicView topic, int partition, long offset, Limits limits, BooleanSupplier isLate) {
+        var only = new SearchCursor(topic.id(), List.of(new SearchCursor.Range(partition, offset, offset + 1, 1)));
+        var step =
+                new SearchStep(sender, topic, RecordQuery.of(partition, RecordQuery.Origin.START, 0, 1), only, limits);
+        List<FoundRecord> found = step.run(isLate);
+        if (found.isEmpty()) {
+            throw whyNone(step.report(), offset);
+        }
+        return found.get(0);
+    }
+
+    private static CompletionException whyNone(SearchReport report, long offset) {
+        if (!report.waiting().isEmpty()) {
+            return refusal(UNAVAILABLE, report.waiting().get(0).reason());
+        }
+        boolean isInLog = report.passed() > 0;
+        return isInLog && !report.skipped().isEmpty()
+                ? refusal(UNPROCESSABLE, report.skipped().get(0).reason())
+                : refusal(NOT_FOUND, "there is no record at offset " + offset);
+    }
+
+    private <T> CompletionStage<T> submit(BooleanSupplier isGone, Function<BooleanSupplier, T> work) {
+        try {
+            return CompletableFuture.supplyAsync(
+                    () -> {
+                        long deadlineMs = Clock.SYSTEM.monotonicMs() + STEP_MS;
+                        return work.apply(() -> isGone.getAsBoolean() || Clock.SYSTEM.monotonicMs() >= deadlineMs);
+                    },
+                    thread);
+        } catch (RejectedExecutionException e) {
+            return CompletableFuture.failedFuture(refusal(UNAVAILABLE, "too many searches wait; ask another broker"));
+        }
+    }
+
+    private static CompletionException refusal(int status, String sentence) {
+        return new CompletionException(new BadRequestException(status, sentence));
+    }
+
+    @Override
+    public void close() {
+        thread.shutdownNow();
+        peers.close();
+    }
+}

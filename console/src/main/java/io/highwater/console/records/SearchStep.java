@@ -1,0 +1,122 @@
+package io.highwater.console.records;
+
+import io.highwater.console.records.SearchCursor.Range;
+import io.highwater.controlplane.TopicView;
+import io.highwater.storage.validation.RecordPreviews;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.KafkaException;
+import org.jspecify.annotations.Nullable;
+
+/** One step of a search: reads on in each partition, and merges their matches by time. The thread of searches. */
+final class SearchStep {
+    /** Shared by the partitions, after decompression. Each may read as much as one fetch brings. */
+    static final int MAX_BYTES = 32 << 20;
+
+    private final TopicView topic;
+    private final RecordQuery query;
+    private final Map<Integer, PartitionScan> scans = new LinkedHashMap<>();
+    private final List<SearchReport.Waiting> waiting = new ArrayList<>();
+    private List<FoundRecord> found = List.of();
+
+    /** How many partitions have had their turn. The others come first in the next step. */
+    private int visited;
+
+    /** The cursor is null for the first step; otherwise it names only partitions that the topic has. */
+    SearchStep(
+            LeaderReads.Sender sender,
+            TopicView topic,
+            RecordQuery query,
+            @Nullable SearchCursor cursor,
+            RecordPreviews.Limits limits) {
+        this.topic = topic;
+        this.query = query;
+        Map<Integer, Range> ranges = new LinkedHashMap<>();
+        if (cursor != null) {
+            cursor.ranges().forEach(each -> ranges.put(each.partition(), each));
+        }
+        if (cursor == null || query.origin() == RecordQuery.Origin.NOW) {
+            // A partition that is added while the tail is followed is read from its start.
+            long offset = cursor == null ? -1 : 0;
+            IntStream.rangeClosed(
+                            query.firstPartition(),
+                            Math.min(query.lastPartition(), topic.partitions().size() - 1))
+                    .forEach(index -> ranges.putIfAbsent(index, new Range(index, offset, offset, query.limit())));
+        }
+        var leaders = new LeaderReads(
+                sender, ranges.keySet().stream().map(topic.partitions()::get).toList());
+        var previews = new RecordPreviews(query.wanted().asFilter(), limits);
+        ranges.forEach((index, range) ->
+                scans.put(index, new PartitionScan(topic.partitions().get(index), range, query, leaders, previews)));
+    }
+
+    /** Returns the matches. Makes at least one attempt, however late it is. */
+    List<FoundRecord> run(BooleanSupplier isLate) {
+        scans.forEach((partition, scan) -> {
+            if (visited > 0 && isLate.getAsBoolean()) {
+                waiting.add(new SearchReport.Waiting(partition, "the time for one step was over"));
+                return;
+            }
+            visited++;
+            List<FoundRecord> matches = new ArrayList<>();
+            try {
+                scan.read(matches, Math.max(LeaderReads.FETCH_BYTES, MAX_BYTES / scans.size()), isLate);
+            } catch (IOException | KafkaException e) {
+                waiting.add(new SearchReport.Waiting(partition, String.valueOf(e.getMessage())));
+            }
+            merge(matches);
+        });
+        return found;
+    }
+
+    /** After {@link #run}. */
+    SearchReport report() {
+        List<PartitionScan> all = new ArrayList<>(scans.values());
+        Collections.rotate(all, -visited);
+        List<Range> unread = all.stream()
+                .filter(scan -> !scan.hasEnded())
+                .map(PartitionScan::range)
+                .toList();
+        return new SearchReport(
+                found.stream()
+                        .map(each -> ShownRecord.of(each, query.wanted().matching()))
+                        .toList(),
+                unread.isEmpty() ? null : new SearchCursor(topic.id(), unread).toString(),
+                all.stream().mapToLong(PartitionScan::passed).sum(),
+                all.stream().mapToLong(PartitionScan::left).sum(),
+                waiting,
+                all.stream().flatMap(PartitionScan::skipped).toList());
+    }
+
+    /** Not a sort: producers set any timestamps, and the cursor needs each partition's matches without a hole. */
+    private void merge(List<FoundRecord> matches) {
+        Queue<FoundRecord> earlier = new ArrayDeque<>(found);
+        Queue<FoundRecord> added = new ArrayDeque<>(matches);
+        found = new ArrayList<>();
+        while (!earlier.isEmpty() || !added.isEmpty()) {
+            boolean takesAdded =
+                    earlier.isEmpty() || (!added.isEmpty() && precedes(added.element(), earlier.element()));
+            FoundRecord next = (takesAdded ? added : earlier).remove();
+            if (found.size() < query.limit()) {
+                found.add(next);
+            } else {
+                Objects.requireNonNull(scans.get(next.partition()))
+                        .unread(next.preview().offset());
+            }
+        }
+    }
+
+    private boolean precedes(FoundRecord one, FoundRecord other) {
+        int order = Long.compare(one.preview().timestampMs(), other.preview().timestampMs());
+        return query.isBackward() ? order > 0 : order < 0;
+    }
+}

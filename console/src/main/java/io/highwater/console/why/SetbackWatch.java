@@ -1,0 +1,129 @@
+package io.highwater.console.why;
+
+import io.highwater.broker.inspection.GroupEventReport;
+import io.highwater.broker.inspection.GroupMember;
+import io.highwater.broker.observe.status.CommitMarks;
+import io.highwater.broker.observe.status.CoordinatedGroups;
+import io.highwater.console.why.Evidence.Coordinated;
+import io.highwater.console.why.Setbacks.Setback;
+import io.highwater.coordination.group.GroupCoordination;
+import io.highwater.coordination.history.GroupCause;
+import io.highwater.coordination.history.GroupEvent;
+import io.highwater.coordination.history.MemberName;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes an event of what holds a group of this coordinator back, so that it is known after it has passed. Each setback
+ * is reported once, and each cause once for a group in one check. It also notes where the groups stand. One thread.
+ */
+public final class SetbackWatch {
+    /** How often it looks. A transaction or record that holds a group back for less may get no event. */
+    public static final long PERIOD_MS = 15_000;
+
+    /** More setbacks are not remembered, and get no event. */
+    private static final int MAX_KNOWN = 20_000;
+
+    private static final Logger LOG = LoggerFactory.getLogger(SetbackWatch.class);
+
+    private final Inquiry inquiry;
+    private final GroupSurvey survey;
+    private final GroupCoordination groups;
+    private final CommitMarks marks;
+    private Set<Key> known = Set.of();
+    private boolean isLooking;
+
+    private record Key(String group, String setback) {}
+
+    /** Looks at nothing yet. */
+    public SetbackWatch(Inquiry inquiry, GroupCoordination groups, CommitMarks marks) {
+        this.marks = marks;
+        this.inquiry = inquiry;
+        this.survey = new GroupSurvey(
+                inquiry.self().nodeId(),
+                inquiry.self()::answer,
+                inquiry.peers(),
+                inquiry.wallClockMs(),
+                inquiry.merging());
+        this.groups = groups;
+    }
+
+    /** On the thread on which the inquiry merges. Does nothing on a broker that has never coordinated a group. */
+    public void look() {
+        if (isLooking || !groups.isInUse()) {
+            return;
+        }
+        isLooking = true;
+        var unused = survey.check(inquiry.image().get())
+                .thenAcceptAsync(this::onResult, inquiry.merging())
+                .whenCompleteAsync(
+                        (done, failure) -> {
+                            isLooking = false;
+                            if (failure != null) {
+                                LOG.warn("The check for stalled groups failed", failure);
+                            }
+                        },
+                        inquiry.merging());
+    }
+
+    private void onResult(GroupSurvey.Result result) {
+        Evidence evidence = result.evidence();
+        news(result).forEach(groups.history().events()::add);
+        List<CommitMarks.Seen> seen = new ArrayList<>();
+        List<Coordinated> activeFirst = new ArrayList<>(evidence.groups());
+        activeFirst.sort(Comparator.comparing(group -> group.details().group().members() <= 0));
+        for (Coordinated group : activeFirst) {
+            Evidence.offsets(evidence.image(), group.details()).forEach((name, offset) -> {
+                PartitionBounds leader = result.offsets().get(name);
+                if (leader != null && seen.size() < CoordinatedGroups.MOST_OFFSETS) {
+                    seen.add(new CommitMarks.Seen(
+                            group.id(), name, offset, leader.logStartOffset(), leader.readableEnd(offset)));
+                }
+            });
+        }
+        marks.onChecked(seen);
+        LagTotals lags = LagTotals.of(evidence, result.offsets());
+        inquiry.self().history().addLags(lags.byGroup(), lags.isCut());
+    }
+
+    private List<GroupEvent> news(GroupSurvey.Result result) {
+        Evidence evidence = result.evidence();
+        Set<Key> seen = new HashSet<>();
+        List<GroupEvent> news = new ArrayList<>();
+        for (Coordinated group : evidence.groups()) {
+            Set<String> causes = new HashSet<>();
+            for (Setback each : Setbacks.of(evidence, group.details(), result.offsets()::get)) {
+                Key key = new Key(group.id(), each.key());
+                if (seen.size() < MAX_KNOWN
+                        && seen.add(key)
+                        && !known.contains(key)
+                        && causes.add(each.event().cause())) {
+                    news.add(event(each.event()));
+                }
+            }
+        }
+        // What a silent broker has not confirmed may still hold.
+        if (!result.isComplete() && seen.size() + known.size() <= MAX_KNOWN) {
+            seen.addAll(known);
+        }
+        known = seen;
+        return news;
+    }
+
+    private static GroupEvent event(GroupEventReport report) {
+        GroupMember member = report.member();
+        return new GroupEvent(
+                report.wallMs(),
+                report.group(),
+                false,
+                GroupCause.valueOf(report.cause()),
+                member == null ? null : new MemberName(member.memberId(), member.clientId(), member.host()),
+                report.durationMs(),
+                report.text());
+    }
+}

@@ -1,0 +1,170 @@
+package io.highwater.console.why;
+
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.highwater.broker.inspection.Cause;
+import io.highwater.broker.inspection.GroupEventReport;
+import io.highwater.broker.inspection.GroupMember;
+import io.highwater.broker.inspection.Note;
+import io.highwater.coordination.history.Phrases;
+import java.util.List;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The answer about a group, a topic or the cluster. Its sentences are one line each, without control characters.
+ *
+ * @param summary what state it is in
+ * @param findings what holds now, then what happened lately
+ * @param gaps what this answer may lack, and why
+ * @param events the newest first, at most {@link #MAX_EVENTS}
+ * @param advertised the addresses for the command to try
+ * @param severity {@link #CRITICAL}, "warning" if only clients, groups or restores of topics have trouble, or {@link #OK}
+ * @param description the summary without its verdict, for those who know more than the brokers
+ * @param brief the findings and gaps for people; null if they are the same
+ */
+public record WhyReport(
+        String summary,
+        List<Finding> findings,
+        List<String> gaps,
+        List<GroupEventReport> events,
+        @Nullable Advertised advertised,
+        String severity,
+        String description,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Brief brief) {
+    /** More events are not listed. */
+    public static final int MAX_EVENTS = 100;
+
+    /** Controllers, brokers or partitions have trouble. */
+    public static final String CRITICAL = "critical";
+
+    /** No finding is trouble. */
+    public static final String OK = "ok";
+
+    public WhyReport {
+        brief = new Brief(findings, gaps).equals(brief) ? null : brief;
+    }
+
+    /** With a summary that has no verdict, and without addresses. Nothing is merged. */
+    public WhyReport(String summary, List<Finding> findings, List<String> gaps, List<GroupEventReport> events) {
+        this(summary, findings, gaps, events, null, severityOf(findings), summary, null);
+    }
+
+    static WhyReport of(
+            Evidence evidence,
+            String summary,
+            String description,
+            List<Finding> findings,
+            List<GroupEventReport> events) {
+        return new WhyReport(
+                summary,
+                findings,
+                evidence.gaps(),
+                events,
+                null,
+                severityOf(findings),
+                description,
+                Brief.of(evidence, findings));
+    }
+
+    static String severityOf(List<Finding> findings) {
+        List<Finding> troubles = findings.stream().filter(Finding::trouble).toList();
+        if (troubles.stream()
+                .anyMatch(each -> each.cluster
+                        || Cause.named(each.cause).filter(Cause::isOutage).isPresent())) {
+            return CRITICAL;
+        }
+        return troubles.isEmpty() ? OK : "warning";
+    }
+
+    /** What people get to see. */
+    public Brief shown() {
+        return brief == null ? new Brief(findings, gaps) : brief;
+    }
+
+    /** With one more finding, in the place of those with these causes. */
+    public WhyReport explainedBy(Finding first, Set<Cause> effects) {
+        return changed(all -> Stream.concat(Stream.of(first), all.filter(each -> !Cause.isAmong(effects, each.cause))));
+    }
+
+    /** For a user who may not describe its group or topic. */
+    public WhyReport withoutNotes() {
+        Finding hint = Finding.fact(Cause.NOT_SHOWN, "A user with Describe on it also sees who has done what.");
+        return changed(all -> Stream.concat(
+                all.filter(each ->
+                        Cause.named(each.cause).filter(Cause::isRestricted).isEmpty()),
+                Stream.of(hint)));
+    }
+
+    /** If the severity changes, the verdict no longer holds. */
+    private WhyReport changed(UnaryOperator<Stream<Finding>> change) {
+        List<Finding> rest = change.apply(findings.stream()).toList();
+        String now = severityOf(rest);
+        Brief merged = new Brief(change.apply(shown().findings().stream()).toList(), shown().gaps());
+        return new WhyReport(
+                now.equals(severity) ? summary : description, rest, gaps, events, advertised, now, description, merged);
+    }
+
+    /** The brief form still stands for all findings. */
+    WhyReport without(Set<Finding> unlisted) {
+        List<Finding> rest =
+                findings.stream().filter(each -> !unlisted.contains(each)).toList();
+        return new WhyReport(summary, rest, gaps, events, advertised, severity, description, shown());
+    }
+
+    WhyReport with(Advertised addresses) {
+        return new WhyReport(summary, findings, gaps, events, addresses, severity, description, brief);
+    }
+
+    /**
+     * One reason.
+     *
+     * @param cause the name of a {@link Cause} or of one of Kafka's errors, or what another release has sent
+     * @param trouble whether it keeps records from being read or written now, or a node is down
+     * @param member the one behind it; null if there is none
+     * @param cluster whether it is about controllers or brokers. Those come first, and can explain the others
+     * @param brokers the brokers whose state it describes, ascending; otherwise none
+     * @param merge null if it stays by itself in the {@link Brief}
+     */
+    public record Finding(
+            String cause,
+            boolean trouble,
+            @Nullable GroupMember member,
+            String text,
+            boolean cluster,
+            List<Integer> brokers,
+            @JsonIgnore @Nullable Merge merge) {
+        /** About partitions or a group, with a cause that a node has sent. */
+        Finding(String cause, boolean trouble, @Nullable GroupMember member, String text) {
+            this(cause, trouble, member, text, false, List.of(), null);
+        }
+
+        /** About partitions or a group. */
+        Finding(Cause cause, boolean trouble, @Nullable GroupMember member, String text) {
+            this(cause.name(), trouble, member, text);
+        }
+
+        /** About controllers or brokers. */
+        public static Finding ofNodes(Cause cause, boolean trouble, List<Integer> brokers, String text) {
+            return new Finding(cause.name(), trouble, null, text, true, brokers, null);
+        }
+
+        static Finding of(Note note) {
+            return new Finding(note.cause(), false, null, Phrases.printable(note.text()));
+        }
+
+        static Finding fact(Cause cause, String text) {
+            return new Finding(cause, false, null, text);
+        }
+
+        Finding about(List<Integer> ids) {
+            return new Finding(cause, trouble, member, text, cluster, ids, merge);
+        }
+
+        Finding with(Merge how) {
+            return new Finding(cause, trouble, member, text, cluster, brokers, how);
+        }
+    }
+}
