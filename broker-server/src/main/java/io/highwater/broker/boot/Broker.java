@@ -1,5 +1,6 @@
 package io.highwater.broker.boot;
 
+import io.highwater.broker.api.RequestInterceptor;
 import io.highwater.broker.api.BrokerVersions;
 import io.highwater.broker.api.BrokerVersions.FeatureRange;
 import io.highwater.broker.api.RequestRouter;
@@ -81,10 +82,7 @@ import org.slf4j.LoggerFactory;
 public final class Broker {
     private static final Logger LOG = LoggerFactory.getLogger(Broker.class);
 
-    private static final String CLUSTER_ID = "highwater.cluster.id";
-
-    /** Max time for closing a socket, and for stopping the event loops. Then the stop goes on with its next step. */
-    private static final long CLOSE_WAIT_MS = 10_000;
+    static final String CLUSTER_ID = "highwater.cluster.id";
 
     /** Max time that a stop waits for the response to this broker's registration. */
     private static final long REGISTRATION_WAIT_MS = 2_000;
@@ -95,26 +93,28 @@ public final class Broker {
     private final BrokerConfig config;
     private final String origin;
     private final StopRequest stopRequest;
-    private final TestHooks testHooks;
     private final boolean isDryRun;
     private final Waits waits;
     private final StartSteps steps;
+    private final NodeAssembly parts;
     private final Readiness readiness = new Readiness();
     private final Map<String, Integer> ports = new LinkedHashMap<>();
 
     private @Nullable NodeInspection inside;
     private volatile boolean isNew;
-    private volatile Supplier<List<String>> failedReporters = List::of;
 
-    private Broker(BrokerConfig config, String origin, StopRequest stopRequest, TestHooks testHooks, boolean isDryRun) {
+    private Broker(BrokerConfig config, String origin, StopRequest stopRequest, NodeHost host, boolean isDryRun) {
         this.config = config;
         this.isDryRun = isDryRun;
         this.origin = origin;
         this.stopRequest = stopRequest;
-        this.testHooks = testHooks;
-        this.waits = new Waits(
-                stopRequest, config.getLong("server.max.startup.time.ms"), Clock.SYSTEM::monotonicMs, LOG::info);
+        this.waits = waits(config, stopRequest);
         this.steps = new StartSteps(stopRequest, waits);
+        this.parts = new NodeAssembly(config, host, stopRequest, waits, steps, readiness);
+    }
+
+    static Waits waits(BrokerConfig config, StopRequest stopRequest) {
+        return new Waits(stopRequest, config.getLong("server.max.startup.time.ms"), Clock.SYSTEM::monotonicMs, LOG::info);
     }
 
     /**
@@ -126,7 +126,12 @@ public final class Broker {
      *     been stopped again
      */
     public static Broker start(BrokerConfig config, String origin, StopRequest stopRequest) {
-        return start(config, origin, stopRequest, TestHooks.NONE);
+        return started(new Broker(config, origin, stopRequest, NodeHost.PLAIN, false));
+    }
+
+    /** Like {@link #start(BrokerConfig, String, StopRequest)}, with an interceptor for the requests of all listeners. */
+    public static Broker start(BrokerConfig config, String origin, StopRequest stopRequest, RequestInterceptor requests) {
+        return started(new Broker(config, origin, stopRequest, new NodeHost(requests, false, null), false));
     }
 
     /**
@@ -135,7 +140,7 @@ public final class Broker {
      * @param testHooks lets the test intervene
      */
     public static Broker start(BrokerConfig config, String origin, StopRequest stopRequest, TestHooks testHooks) {
-        return started(new Broker(config, origin, stopRequest, testHooks, false));
+        return started(new Broker(config, origin, stopRequest, new NodeHost(testHooks.requests(), true, testHooks), false));
     }
 
     /**
@@ -144,42 +149,10 @@ public final class Broker {
      * @return a sentence for each metrics reporter that cannot start
      */
     static List<String> dryRun(BrokerConfig config) {
-        Broker broker = started(new Broker(config, "a dry run", new StopRequest(), TestHooks.NONE, true));
-        List<String> failed = broker.failedReporters.get();
+        Broker broker = started(new Broker(config, "a dry run", new StopRequest(), NodeHost.PLAIN, true));
+        List<String> failed = broker.parts.failedReporters();
         broker.steps.undoQuietly();
         return failed;
-    }
-
-    /** What a node with these settings can find out about other controllers before it is formatted. */
-    public static OtherControllers otherControllers(BrokerConfig config) {
-        return new AskedControllers(Node.settings(config), () -> listenForCallers(config));
-    }
-
-    /** Opens only the controller's listeners for a moment, and writes nothing. See {@link QuorumCallers}. */
-    private static Optional<String> listenForCallers(BrokerConfig config) {
-        QuorumCallers callers = new QuorumCallers();
-        TestHooks hooks =
-                new TestHooks(callers, PeerAddresses.NONE, Authorizer.ALLOWS_EVERYTHING, UnaryOperator.identity(), 0);
-        Broker broker = new Broker(config, "a wait for callers", new StopRequest(), hooks, false);
-        try {
-            NodeIdentity nobody = new NodeIdentity(
-                    Objects.requireNonNullElse(config.getString(CLUSTER_ID), ""),
-                    config.nodeId(),
-                    List.of(),
-                    List.of(),
-                    true);
-            NodeParts node = broker.buildNode(Node.settings(config), nobody);
-            try (ReservedPorts held = ReservedPorts.of(config.controllerListeners())) {
-                broker.openControllerListeners(node, held);
-            }
-            return callers.await();
-        } catch (IOException | RuntimeException e) {
-            // A directory can be formatted where the node cannot run.
-            LOG.warn("cannot listen for other controllers, which would show that the quorum exists: {}", Reason.of(e));
-            return Optional.empty();
-        } finally {
-            broker.steps.undoQuietly();
-        }
     }
 
     private static Broker started(Broker broker) {
@@ -213,26 +186,7 @@ public final class Broker {
      * @throws StartRefusedException if this fails
      */
     public static void format(BrokerConfig config) {
-        format(config, config.quorumVoters().isEmpty() ? null : InitialVoters.joining());
-    }
-
-    /**
-     * The same with the first voters of a dynamic quorum.
-     *
-     * @param voters null if the user has named none
-     */
-    public static void format(BrokerConfig config, @Nullable InitialVoters voters) {
-        NodeSettings settings =
-                OfflineDirectories.of(Node.settings(config), true).usable();
-        try {
-            if (!NodeFormat.isFormatted(settings)) {
-                DirectoryRights.require(settings.allDirectories());
-                var unused = NodeFormat.formatForStart(
-                        settings, config.getString(CLUSTER_ID), voters, otherControllers(config));
-            }
-        } catch (ControlPlaneException e) {
-            throw new StartRefusedException(Reason.of(e), e);
-        }
+        NodeFormatting.format(config, config.quorumVoters().isEmpty() ? null : InitialVoters.joining());
     }
 
     /** Whether this start has formatted the log directories. */
@@ -299,15 +253,15 @@ public final class Broker {
             offline.remember();
             offline.sentences().forEach(LOG::error);
             NodeParts node =
-                    buildNode(settings, identity.without(offline.causes().keySet()));
+                    parts.build(settings, identity.without(offline.causes().keySet()));
             StatusAssembly status = new StatusAssembly(node, steps, readiness);
-            status.showNotLoaded(() -> Stream.concat(Codecs.failures().stream(), failedReporters.get().stream())
+            status.showNotLoaded(() -> Stream.concat(Codecs.failures().stream(), parts.failedReporters().stream())
                     .toList());
             startHttp(status, held);
 
             ControlPlane controlPlane = node.controlPlane();
             if (config.isController()) {
-                openControllerListeners(node, held);
+                parts.openControllerListeners(node, held, isDryRun);
             }
             if (isDryRun) {
                 finishDryRun(node, status);
@@ -351,56 +305,6 @@ public final class Broker {
         }
     }
 
-    private ControllerWatch watchBrokers(NodeParts node) {
-        ControllerWatch watch = new ControllerWatch(node.vertx(), node.controlPlane(), config, Clock.SYSTEM);
-        steps.done("the watch of the brokers", watch::close);
-        readiness.conditions().add(watch::conditions);
-        return watch;
-    }
-
-    private NodeParts buildNode(NodeSettings settings, NodeIdentity identity) {
-        Vertx vertx = startVertx();
-        Metrics metrics = new Metrics(config.nodeId(), Dialects.of(config.getList("highwater.metrics.dialects")));
-        steps.done("metrics", metrics::close);
-        LoopMetrics loops = new LoopMetrics(new EventLoops(vertx).executors());
-        metrics.add(loops);
-        metrics.addMeters(loops);
-        StallMetrics stalls = new StallMetrics();
-        metrics.addMeters(stalls);
-        steps.done("the stall watch", StallWatch.watch(new StallLog(stalls))::run);
-        KRaftControlPlane controlPlane = new KRaftControlPlane(
-                settings, identity, stopRequest::byFault, testHooks.peerAddresses(), testHooks.authorizer());
-        steps.done("the control plane", controlPlane::close);
-        metrics.add(new ControlPlaneMetrics(controlPlane::measurements));
-        metrics.add(new ClusterMetrics(config.nodeId(), controlPlane::image, controlPlane::isActiveController));
-        NetworkContext network = NetworkSettings.context(config, metrics, controlPlane.authorizer());
-        MemoryPool metadata = network.memory().pool(Pool.METADATA);
-        controlPlane.limitBy(new MetadataMemory(metadata.maxBytes(), metadata.open(metadata)::resize));
-        steps.done("long work", network.longWork()::close);
-        Certificates certificates = new Certificates(config);
-        steps.done("updates of certificates", certificates::close);
-        metrics.add(new CertificateMetrics(certificates::inUse, certificates::refused));
-        ControllerCertificates.follow(config, certificates, controlPlane);
-        LiveConfig live = new LiveConfig(config);
-        NetworkSettings.follow(live, network);
-        certificates.follow(live);
-        controlPlane.reconfigurablePlugins().forEach(plugin -> PluginSettings.follow(live, plugin));
-        NodeParts node = new NodeParts(
-                config,
-                live,
-                identity,
-                vertx,
-                metrics,
-                network,
-                controlPlane,
-                certificates,
-                new TelemetryExporters(),
-                () -> versions(identity, controlPlane),
-                testHooks);
-        failedReporters = PluginAssembly.start(node, controlPlane, steps)::failures;
-        return node;
-    }
-
     private void startOnlyController(NodeParts node) {
         var unused = node.controlPlane().listen(new DynamicConfigListener(node.live()));
         ControllerDiskWatch diskWatch = new ControllerDiskWatch(config.metadataLogDir());
@@ -432,7 +336,7 @@ public final class Broker {
         readiness.setNotReady(() -> "it is opening its logs: " + broker.loadProgress());
         waits.starting(() -> "the logs to open", broker.loaded().toCompletionStage());
         BrokerListeners listeners = new BrokerListeners(
-                node, node.withTestHooks(broker.clientRouter(), status.interceptor()), waits, status::onListeners);
+                node, node.intercepted(broker.clientRouter(), status.interceptor()), waits, status::onListeners);
         steps.done("the listeners", () -> listeners.closeAll(false), () -> listeners.closeAll(true));
         listeners.start(held);
         broker.healthWatch().start(listeners::turnClientsAway, listeners::disconnectClients);
@@ -471,20 +375,6 @@ public final class Broker {
         return directories;
     }
 
-    private Vertx startVertx() {
-        Vertx vertx = EventLoops.start();
-        steps.done("the event loops", () -> awaitClosed("the event loops", vertx.close()));
-        steps.done("the watch of the event loops", new EventLoops(vertx).watch(stopRequest::byBreakdown)::run);
-        vertx.exceptionHandler(failure -> {
-            FatalErrors.check(failure, stopRequest::byBreakdown);
-            LOG.error("a task of an event loop has failed", failure);
-        });
-        if (LoggerFactory.getILoggerFactory().getClass().getName().endsWith("logback.classic.LoggerContext")) {
-            steps.done("the watch of logged errors", LoggedErrors.watch()::run);
-        }
-        return vertx;
-    }
-
     private void startHttp(StatusAssembly status, ReservedPorts held) throws IOException {
         if (config.http().port() >= 0) {
             HttpEndpoint http =
@@ -498,49 +388,8 @@ public final class Broker {
             waits.opening(
                     "the HTTP port",
                     http.start(status.httpContext(), config.http().host(), held.release(ReservedPorts.HTTP)));
-            steps.done("HTTP", () -> awaitClosed("the HTTP port", http.close()));
+            steps.done("HTTP", () -> parts.awaitClosed("the HTTP port", http.close()));
         }
     }
 
-    private void openControllerListeners(NodeParts node, ReservedPorts held) throws IOException {
-        RequestRouter router = node.withTestHooks(
-                ControllerRouter.of(node.configs(ListenerRole.CONTROLLER), node.versions(), watchBrokers(node)));
-        for (ListenerEndpoint endpoint : config.controllerListeners()) {
-            if (isDryRun) {
-                OpenListener.secure(endpoint, config, router, node).close();
-                continue;
-            }
-            OpenListener listener = OpenListener.of(endpoint, held.port(endpoint.name()), config, router, node);
-            // Before the start, because a start that takes too long may still open the port.
-            steps.done(
-                    listener.toString(),
-                    () -> listener.close(node.certificates(), waits, false),
-                    () -> listener.close(node.certificates(), waits, true));
-            held.release(endpoint.name());
-            // The controller must go on, and fence this broker, while appends wait for a disk.
-            waits.opening(
-                    listener.toString(),
-                    config.isBroker()
-                            ? listener.startOn(EventLoops.withoutAppends(node.vertx()), node.certificates())
-                            : listener.start(node.certificates()));
-        }
-    }
-
-    private void awaitClosed(String what, Future<?> closed) throws IOException {
-        waits.stopping(() -> what + " to close", closed.toCompletionStage(), CLOSE_WAIT_MS);
-    }
-
-    private static BrokerVersions versions(NodeIdentity identity, ControlPlane controlPlane) {
-        long applied = controlPlane.progress().applied();
-        ClusterImage image = controlPlane.image();
-        Map<String, FeatureRange> supported = new HashMap<>();
-        SupportedFeatures.RANGES.forEach(
-                (name, range) -> supported.put(name, new FeatureRange(range.min(), range.max())));
-        return new BrokerVersions(
-                identity.clusterId(),
-                identity.nodeId(),
-                supported,
-                controlPlane.finalizedFeatures(image),
-                applied < 0 ? image.offset() : applied);
-    }
 }

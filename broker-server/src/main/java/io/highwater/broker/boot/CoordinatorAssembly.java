@@ -110,7 +110,7 @@ final class CoordinatorAssembly {
                 new OrphanOutcomes(survey::outcomesOf, replicas.disk()),
                 atStart.getInt("request.timeout.ms"));
         producerIds = new ProducerIds(
-                controlPlane::allocateProducerIds, node.testHooks().producerIdOffset());
+                controlPlane::allocateProducerIds, node.host().producerIdOffset());
         transactions = new TransactionCoordination(
                 atStart.raw(),
                 new LocalStateTopic(partitions, Topic.TRANSACTION_STATE_TOPIC_NAME, verifier),

@@ -46,7 +46,7 @@ final class LimitAssembly {
         inBudget = pool.open(this);
         limit = new StateLimit(node.config().nodeId(), Clock.SYSTEM::monotonicMs);
         limit.update(StateCounts.NONE, maxBytes(), false);
-        boolean sharesHeapWithTest = node.testHooks().areOfTest();
+        boolean sharesHeapWithTest = node.host().sharesJvm();
         watch = new LimitWatch(limit, census, sharesHeapWithTest ? nowMs -> false : HeapWatch.ofProcess()::isFull);
         node.metrics().add(limit);
         steps.done("the limits", thread::stopNow);

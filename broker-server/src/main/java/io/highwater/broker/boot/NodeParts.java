@@ -30,21 +30,21 @@ record NodeParts(
         Certificates certificates,
         TelemetryExporters exporters,
         Supplier<BrokerVersions> versions,
-        TestHooks testHooks) {
+        NodeHost host) {
 
     /** For the handlers of settings on one kind of listener. */
     ConfigsServices configs(ListenerRole role) {
         return new ConfigsServices(live, controlPlane, network.longWork(), PluginThreads.pool("settings", 2), role);
     }
 
-    /** Adds the interceptor of a test to a router. */
-    RequestRouter withTestHooks(RequestRouter router) {
-        return withTestHooks(router, null);
+    /** Adds the host's interceptor to a router. */
+    RequestRouter intercepted(RequestRouter router) {
+        return intercepted(router, null);
     }
 
-    /** The same, with {@code inner} after the interceptor of the test. */
-    RequestRouter withTestHooks(RequestRouter router, @Nullable RequestInterceptor inner) {
-        RequestInterceptor outer = testHooks.requests();
+    /** The same, with {@code inner} after the host's interceptor. */
+    RequestRouter intercepted(RequestRouter router, @Nullable RequestInterceptor inner) {
+        RequestInterceptor outer = host.requests();
         EventLoops loops = new EventLoops(vertx);
         if (outer == null || inner == null) {
             RequestInterceptor only = outer == null ? inner : outer;

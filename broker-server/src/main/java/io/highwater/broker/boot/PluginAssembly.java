@@ -29,7 +29,7 @@ final class PluginAssembly {
                 HeapBound.MBEANS.bytes());
         steps.done("MBeans and metric reporters", monitoring::close);
         // The agents of a test's JVM are there for coverage or mocks.
-        monitoring.start(!node.testHooks().areOfTest() && KafkaMonitoring.isJmxOn());
+        monitoring.start(!node.host().sharesJvm() && KafkaMonitoring.isJmxOn());
         return monitoring;
     }
 }

@@ -87,7 +87,7 @@ final class ReplicaAssembly {
                 config,
                 node.certificates(),
                 controlPlane::image,
-                node.testHooks().peerAddresses());
+                node.host().peerAddresses());
         steps.done("calls to other brokers", peers::close);
         ReplicaFetchers fetchers = createFetchers(steps);
         node.metrics().add(new QuotaMetrics(node.network().clientRates()::used));
@@ -95,7 +95,7 @@ final class ReplicaAssembly {
         Scrubber scrubber = createScrubber(status);
         PartitionEventLog eventLog = new PartitionEventLog(
                 status.journal(), status.isrHistory(), node.metrics().replicas());
-        PartitionEvents events = node.testHooks().events().apply(eventLog);
+        PartitionEvents events = node.host().events(eventLog);
         remote = TieringAssembly.create(node, this::partitions, this::peerRequests, status, steps);
         RecoveryServices recovery = recoveryServices(events, coordinators, steps);
         health = new OwnHealth(controlPlane, peers.refusedLogins()::brokers);
@@ -201,7 +201,7 @@ final class ReplicaAssembly {
                 () -> config.current().getLong("highwater.scrub.interval.ms"),
                 () -> config.current().getLong("highwater.scrub.bytes.per.second"),
                 Clock.SYSTEM);
-        scrubber.checkEveryReadWhile(node.testHooks().checksEveryRead());
+        scrubber.checkEveryReadWhile(node.host()::checksEveryRead);
         scrubber.addListener(new DamageEventLog(status.journal()));
         return scrubber;
     }

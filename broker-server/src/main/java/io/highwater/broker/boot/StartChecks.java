@@ -167,7 +167,7 @@ public final class StartChecks {
             settings.put("log.dirs", scratch.toString());
             settings.putIfAbsent(CLUSTER_ID, Uuid.randomUuid().toString());
             BrokerConfig moved = BrokerConfig.of(settings);
-            Broker.format(moved, InitialVoters.joining());
+            NodeFormatting.format(moved, InitialVoters.joining());
             return Broker.dryRun(moved);
         } finally {
             FileTree.delete(scratch);

@@ -10,7 +10,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a test intervene in a node that runs in its JVM. Normal nodes use {@link #NONE}, which costs nothing.
+ * Lets a test intervene in a node that runs in its JVM.
  *
  * @param requests intercepts the requests of all listeners; null for none
  * @param peerAddresses changes the addresses of other nodes
@@ -30,14 +30,6 @@ public record TestHooks(
     public static final TestHooks NONE =
             new TestHooks(null, PeerAddresses.NONE, Authorizer.ALLOWS_EVERYTHING, UnaryOperator.identity(), 0);
 
-    /** For a normal node that stands in for a broker of Kafka 3: only takes that version's settings of topics. */
-    public static final TestHooks KAFKA_3_TOPICS = new TestHooks(
-            (request, loop, onward) -> Kafka3Topics.answer(request.body(), onward),
-            NONE.peerAddresses,
-            NONE.authorizer,
-            NONE.events,
-            0);
-
     /** With the usual checks of reads. */
     public TestHooks(
             @Nullable RequestInterceptor requests,
@@ -46,10 +38,5 @@ public record TestHooks(
             UnaryOperator<PartitionEvents> events,
             long producerIdOffset) {
         this(requests, peerAddresses, authorizer, events, producerIdOffset, () -> false);
-    }
-
-    /** Whether the node shares its JVM with a test, and so does not own the heap and the MBean server. */
-    boolean areOfTest() {
-        return !equals(NONE) && !equals(KAFKA_3_TOPICS);
     }
 }

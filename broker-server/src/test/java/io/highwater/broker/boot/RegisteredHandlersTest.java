@@ -211,7 +211,7 @@ class RegisteredHandlersTest {
                 new Certificates(config),
                 new TelemetryExporters(),
                 RegisteredHandlersTest::versions,
-                TestHooks.NONE);
+                NodeHost.PLAIN);
 
         return new BrokerAssembly(node, new StatusAssembly(node, steps, new Readiness()), steps, new StopRequest())
                 .clientRouter();

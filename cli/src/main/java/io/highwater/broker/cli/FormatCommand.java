@@ -1,5 +1,6 @@
 package io.highwater.broker.cli;
 
+import io.highwater.broker.boot.NodeFormatting;
 import io.highwater.broker.boot.Broker;
 import io.highwater.broker.boot.DirectoryRights;
 import io.highwater.broker.boot.Node;
@@ -83,7 +84,7 @@ final class FormatCommand extends Command {
                     clusterId,
                     voters.value,
                     new FirstMetadata(users.values(), release.value(), levels),
-                    Broker.otherControllers(config));
+                    NodeFormatting.otherControllers(config));
             out.println("Formatted for node " + identity.nodeId() + " of cluster " + identity.clusterId() + ":");
             for (LogDirectoryIdentity directory : identity.directories()) {
                 out.println("  " + directory.path() + " (directory id " + directory.id() + ")");

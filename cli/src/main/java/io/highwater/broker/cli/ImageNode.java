@@ -1,5 +1,6 @@
 package io.highwater.broker.cli;
 
+import io.highwater.broker.api.configs.Kafka3Topics;
 import io.highwater.broker.boot.Broker;
 import io.highwater.broker.boot.Node;
 import io.highwater.broker.boot.Reason;
@@ -42,8 +43,9 @@ record ImageNode(ImageSettings settings, ImageFormat format, BrokerConfig config
 
     /** Starts the formatted node. A broker from ZooKeeper's time takes the settings of topics that Kafka 3 took. */
     Broker start(StopRequest stop) {
-        return Broker.start(
-                config, settings.origin(), stop, settings.isLoneBroker() ? TestHooks.KAFKA_3_TOPICS : TestHooks.NONE);
+        return settings.isLoneBroker()
+                ? Broker.start(config, settings.origin(), stop, (request, loop, onward) -> Kafka3Topics.answer(request.body(), onward))
+                : Broker.start(config, settings.origin(), stop);
     }
 
     /** What only the metadata of the running node show. */

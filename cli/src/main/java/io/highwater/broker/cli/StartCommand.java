@@ -1,5 +1,6 @@
 package io.highwater.broker.cli;
 
+import io.highwater.broker.boot.NodeFormatting;
 import io.highwater.broker.boot.Broker;
 import io.highwater.broker.boot.StartRefusedException;
 import io.highwater.broker.boot.StopRequest;
@@ -82,7 +83,7 @@ final class StartCommand extends Command {
         var unused = stop.breakdown().thenRun(() -> Runtime.getRuntime().halt(stop.exitCode()));
         BrokerConfig config = node.config();
         if (format.isGiven()) {
-            Broker.format(config, voters.value);
+            NodeFormatting.format(config, voters.value);
         }
         ImageNode image = node.image;
         Broker broker;

@@ -1,5 +1,6 @@
 package io.highwater.broker.cli;
 
+import io.highwater.broker.boot.NodeFormatting;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -388,7 +389,7 @@ class ImageNodeTest {
         node.storeFirstUsers(new Shell(InputStream.nullInputStream(), none, none, "", stop -> {}));
         StartCommand start = (StartCommand) node.configure(new StartCommand().node);
         if (start.format.isGiven()) {
-            Broker.format(start.node.config(), start.voters.value);
+            NodeFormatting.format(start.node.config(), start.voters.value);
         }
     }
 

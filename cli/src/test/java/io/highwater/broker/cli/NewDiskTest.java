@@ -1,5 +1,6 @@
 package io.highwater.broker.cli;
 
+import io.highwater.broker.boot.NodeFormatting;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -104,7 +105,7 @@ class NewDiskTest {
                 assertThat(run("format -c FILE --ignore-formatted -t " + CLUSTER + " " + kind.firstFlag))
                         .contains(unmounted + " was on a disk");
             case START_WITH_FORMAT -> {
-                Broker.format(config(), null);
+                NodeFormatting.format(config(), null);
                 // Volumes of a container can share their device, so one that is left out is only missing.
                 if (change == Change.DELETED || change == Change.DELETED_WITH_ITS_PARENT) {
                     assertThat(fresh).doesNotExist();

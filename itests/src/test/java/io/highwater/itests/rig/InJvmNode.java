@@ -1,5 +1,6 @@
 package io.highwater.itests.rig;
 
+import io.highwater.broker.boot.NodeFormatting;
 import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Logger;
@@ -31,16 +32,16 @@ public final class InJvmNode implements AutoCloseable {
     private static final InheritableThreadLocal<Queue<String>> LOG_OF_THREAD = new InheritableThreadLocal<>();
 
     private final NodeProcess place;
-    private final TestHooks hooks;
+    private final @Nullable TestHooks hooks;
     private @Nullable Run run;
 
     /** Starts nothing. */
     public InJvmNode(NodeProcess place) {
-        this(place, TestHooks.NONE);
+        this(place, null);
     }
 
     /** The same for a node in which the test intervenes. */
-    public InJvmNode(NodeProcess place, TestHooks hooks) {
+    public InJvmNode(NodeProcess place, @Nullable TestHooks hooks) {
         this.place = place;
         this.hooks = hooks;
     }
@@ -57,7 +58,7 @@ public final class InJvmNode implements AutoCloseable {
 
     /** As {@code highwater start --format}; the voters are null if no flag names them. */
     public void formatAndStart(@Nullable InitialVoters voters, Map<String, String> overrides) {
-        start(overrides, config -> Broker.format(config, voters));
+        start(overrides, config -> NodeFormatting.format(config, voters));
     }
 
     public void awaitServing() {
@@ -166,7 +167,7 @@ public final class InJvmNode implements AutoCloseable {
             try {
                 BrokerConfig config = BrokerConfig.load(place.settingsFile(), overrides);
                 prepare.accept(config);
-                Broker broker = Broker.start(config, "a test", stop, hooks);
+                Broker broker = hooks == null ? Broker.start(config, "a test", stop) : Broker.start(config, "a test", stop, hooks);
                 hasServed = true;
                 stop.await();
                 if (isKilled) {

@@ -1,0 +1,43 @@
+package io.highwater.broker.boot;
+
+import io.highwater.broker.api.RequestInterceptor;
+import io.highwater.broker.partition.PartitionEvents;
+import io.highwater.controlplane.PeerAddresses;
+import io.highwater.controlplane.access.Authorizer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the program that runs a node adds to its settings.
+ *
+ * @param requests intercepts the requests of all listeners; null for none
+ * @param sharesJvm whether the heap and the MBean server belong to others too
+ * @param test null outside tests
+ */
+record NodeHost(@Nullable RequestInterceptor requests, boolean sharesJvm, @Nullable TestHooks test) {
+    static final NodeHost PLAIN = new NodeHost(null, false, null);
+
+    /** For a node that runs only for a moment, before the real one. */
+    static NodeHost passing(RequestInterceptor requests) {
+        return new NodeHost(requests, true, null);
+    }
+
+    PeerAddresses peerAddresses() {
+        return test == null ? PeerAddresses.NONE : test.peerAddresses();
+    }
+
+    Authorizer authorizer() {
+        return test == null ? Authorizer.ALLOWS_EVERYTHING : test.authorizer();
+    }
+
+    PartitionEvents events(PartitionEvents own) {
+        return test == null ? own : test.events().apply(own);
+    }
+
+    long producerIdOffset() {
+        return test == null ? 0 : test.producerIdOffset();
+    }
+
+    boolean checksEveryRead() {
+        return test != null && test.checksEveryRead().getAsBoolean();
+    }
+}
