@@ -1,12 +1,7 @@
 package io.highwater.console;
 
-import io.highwater.console.why.Inquiry;
-import io.highwater.console.why.SetbackWatch;
-import io.highwater.console.records.RecordSearches;
-import io.highwater.broker.observe.plugin.BrokerParts;
-import java.util.function.Consumer;
-import java.util.concurrent.atomic.AtomicReference;
 import io.highwater.broker.observe.http.AnswerThread;
+import io.highwater.broker.observe.plugin.BrokerParts;
 import io.highwater.broker.observe.plugin.Console;
 import io.highwater.broker.observe.plugin.ConsoleContext;
 import io.highwater.broker.observe.plugin.ConsolePlugin;
@@ -18,13 +13,18 @@ import io.highwater.console.http.LiveStreams;
 import io.highwater.console.http.RecordsRoute;
 import io.highwater.console.http.SettingsRoute;
 import io.highwater.console.http.WhyRoute;
+import io.highwater.console.records.RecordSearches;
 import io.highwater.console.step.ClusterSteps;
 import io.highwater.console.step.StepMode;
 import io.highwater.console.step.StepState;
 import io.highwater.console.view.ClusterView;
+import io.highwater.console.why.Inquiry;
+import io.highwater.console.why.SetbackWatch;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.TopicView;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +35,13 @@ public final class ConsoleAssembly implements ConsolePlugin {
         AnswerThread thread = node.thread();
         int nodeId = node.config().nodeId();
         Inquiry why = new Inquiry(
-                node.status(), node.peers(), node.image(), node.quorum(), Clock.SYSTEM::wallMs, thread, node.dependsOnClient());
+                node.status(),
+                node.peers(),
+                node.image(),
+                node.quorum(),
+                Clock.SYSTEM::wallMs,
+                thread,
+                node.dependsOnClient());
         AtomicReference<@Nullable RecordSearches> records = new AtomicReference<>();
         Consumer<BrokerParts> onBroker = broker -> {
             SetbackWatch setbacks = new SetbackWatch(why, broker.groups(), broker.marks());

@@ -1,72 +1,37 @@
 package io.highwater.broker.boot;
 
 import io.highwater.broker.api.RequestInterceptor;
-import io.highwater.broker.api.BrokerVersions;
-import io.highwater.broker.api.BrokerVersions.FeatureRange;
 import io.highwater.broker.api.RequestRouter;
 import io.highwater.broker.api.configs.DynamicConfigListener;
-import io.highwater.broker.cluster.fencing.ControllerWatch;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.InvalidSettingException;
-import io.highwater.broker.config.ListenerEndpoint;
-import io.highwater.broker.config.LiveConfig;
-import io.highwater.broker.config.PluginSettings;
 import io.highwater.broker.inspection.Cause;
-import io.highwater.broker.limits.memory.MemoryPool;
-import io.highwater.broker.limits.memory.Pool;
-import io.highwater.broker.metrics.CertificateMetrics;
-import io.highwater.broker.metrics.ClusterMetrics;
-import io.highwater.broker.metrics.ControlPlaneMetrics;
-import io.highwater.broker.metrics.Dialects;
-import io.highwater.broker.metrics.LoopMetrics;
-import io.highwater.broker.metrics.Metrics;
-import io.highwater.broker.metrics.StallMetrics;
-import io.highwater.broker.metrics.watch.StallLog;
-import io.highwater.broker.metrics.watch.StallWatch;
-import io.highwater.broker.net.NetworkContext;
 import io.highwater.broker.observe.http.HttpEndpoint;
 import io.highwater.broker.peer.InterBrokerListenerField;
 import io.highwater.broker.replicas.diskwatch.ControllerDiskWatch;
 import io.highwater.broker.replicas.diskwatch.DiskWatch;
-import io.highwater.broker.security.Certificates;
 import io.highwater.broker.thread.FatalErrors;
 import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.BrokerLifecycle;
-import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.ControlPlane;
 import io.highwater.controlplane.ControlPlaneException;
-import io.highwater.controlplane.MetadataMemory;
 import io.highwater.controlplane.NodeIdentity;
 import io.highwater.controlplane.NodeSettings;
-import io.highwater.controlplane.PeerAddresses;
-import io.highwater.controlplane.SupportedFeatures;
-import io.highwater.controlplane.access.Authorizer;
 import io.highwater.controlplane.access.PluginFailure;
-import io.highwater.controlplane.boot.KRaftControlPlane;
-import io.highwater.controlplane.format.AskedControllers;
 import io.highwater.controlplane.format.InitialVoters;
 import io.highwater.controlplane.format.NodeFormat;
-import io.highwater.controlplane.format.OtherControllers;
-import io.highwater.controlplane.monitoring.TelemetryExporters;
 import io.highwater.storage.codec.Codecs;
 import io.highwater.storage.dir.DirectoryRefusedException;
 import io.highwater.storage.dir.LogDirectory;
-import io.highwater.wire.api.ListenerRole;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.vertx.core.Future;
-import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
@@ -114,7 +79,8 @@ public final class Broker {
     }
 
     static Waits waits(BrokerConfig config, StopRequest stopRequest) {
-        return new Waits(stopRequest, config.getLong("server.max.startup.time.ms"), Clock.SYSTEM::monotonicMs, LOG::info);
+        return new Waits(
+                stopRequest, config.getLong("server.max.startup.time.ms"), Clock.SYSTEM::monotonicMs, LOG::info);
     }
 
     /**
@@ -130,7 +96,8 @@ public final class Broker {
     }
 
     /** Like {@link #start(BrokerConfig, String, StopRequest)}, with an interceptor for the requests of all listeners. */
-    public static Broker start(BrokerConfig config, String origin, StopRequest stopRequest, RequestInterceptor requests) {
+    public static Broker start(
+            BrokerConfig config, String origin, StopRequest stopRequest, RequestInterceptor requests) {
         return started(new Broker(config, origin, stopRequest, new NodeHost(requests, false, null), false));
     }
 
@@ -140,7 +107,8 @@ public final class Broker {
      * @param testHooks lets the test intervene
      */
     public static Broker start(BrokerConfig config, String origin, StopRequest stopRequest, TestHooks testHooks) {
-        return started(new Broker(config, origin, stopRequest, new NodeHost(testHooks.requests(), true, testHooks), false));
+        return started(
+                new Broker(config, origin, stopRequest, new NodeHost(testHooks.requests(), true, testHooks), false));
     }
 
     /**
@@ -391,5 +359,4 @@ public final class Broker {
             steps.done("HTTP", () -> parts.awaitClosed("the HTTP port", http.close()));
         }
     }
-
 }

@@ -109,8 +109,8 @@ final class CoordinatorAssembly {
                 groups,
                 new OrphanOutcomes(survey::outcomesOf, replicas.disk()),
                 atStart.getInt("request.timeout.ms"));
-        producerIds = new ProducerIds(
-                controlPlane::allocateProducerIds, node.host().producerIdOffset());
+        producerIds =
+                new ProducerIds(controlPlane::allocateProducerIds, node.host().producerIdOffset());
         transactions = new TransactionCoordination(
                 atStart.raw(),
                 new LocalStateTopic(partitions, Topic.TRANSACTION_STATE_TOPIC_NAME, verifier),

@@ -3,14 +3,11 @@ package io.highwater.broker.boot;
 import io.highwater.broker.api.BrokerVersions;
 import io.highwater.broker.api.BrokerVersions.FeatureRange;
 import io.highwater.broker.api.RequestRouter;
-import io.highwater.broker.api.configs.DynamicConfigListener;
 import io.highwater.broker.cluster.fencing.ControllerWatch;
 import io.highwater.broker.config.BrokerConfig;
-import io.highwater.broker.config.InvalidSettingException;
 import io.highwater.broker.config.ListenerEndpoint;
 import io.highwater.broker.config.LiveConfig;
 import io.highwater.broker.config.PluginSettings;
-import io.highwater.broker.inspection.Cause;
 import io.highwater.broker.limits.memory.MemoryPool;
 import io.highwater.broker.limits.memory.Pool;
 import io.highwater.broker.metrics.CertificateMetrics;
@@ -23,52 +20,25 @@ import io.highwater.broker.metrics.StallMetrics;
 import io.highwater.broker.metrics.watch.StallLog;
 import io.highwater.broker.metrics.watch.StallWatch;
 import io.highwater.broker.net.NetworkContext;
-import io.highwater.broker.observe.http.HttpEndpoint;
-import io.highwater.broker.peer.InterBrokerListenerField;
-import io.highwater.broker.replicas.diskwatch.ControllerDiskWatch;
-import io.highwater.broker.replicas.diskwatch.DiskWatch;
 import io.highwater.broker.security.Certificates;
 import io.highwater.broker.thread.FatalErrors;
 import io.highwater.broker.time.Clock;
-import io.highwater.controlplane.BrokerLifecycle;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.ControlPlane;
-import io.highwater.controlplane.ControlPlaneException;
 import io.highwater.controlplane.MetadataMemory;
 import io.highwater.controlplane.NodeIdentity;
 import io.highwater.controlplane.NodeSettings;
-import io.highwater.controlplane.PeerAddresses;
 import io.highwater.controlplane.SupportedFeatures;
-import io.highwater.controlplane.access.Authorizer;
-import io.highwater.controlplane.access.PluginFailure;
 import io.highwater.controlplane.boot.KRaftControlPlane;
-import io.highwater.controlplane.format.AskedControllers;
-import io.highwater.controlplane.format.InitialVoters;
-import io.highwater.controlplane.format.NodeFormat;
-import io.highwater.controlplane.format.OtherControllers;
 import io.highwater.controlplane.monitoring.TelemetryExporters;
-import io.highwater.storage.codec.Codecs;
-import io.highwater.storage.dir.DirectoryRefusedException;
-import io.highwater.storage.dir.LogDirectory;
 import io.highwater.wire.api.ListenerRole;
-import io.micrometer.core.instrument.MeterRegistry;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.IOException;
-import java.nio.file.Path;
-import java.time.Instant;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
-import org.apache.kafka.common.KafkaException;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -87,7 +57,13 @@ final class NodeAssembly {
     private final Readiness readiness;
     private volatile Supplier<List<String>> failedReporters = List::of;
 
-    NodeAssembly(BrokerConfig config, NodeHost host, StopRequest stopRequest, Waits waits, StartSteps steps, Readiness readiness) {
+    NodeAssembly(
+            BrokerConfig config,
+            NodeHost host,
+            StopRequest stopRequest,
+            Waits waits,
+            StartSteps steps,
+            Readiness readiness) {
         this.config = config;
         this.host = host;
         this.stopRequest = stopRequest;

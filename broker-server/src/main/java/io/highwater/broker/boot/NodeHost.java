@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
  * @param sharesJvm whether the heap and the MBean server belong to others too
  * @param test null outside tests
  */
-record NodeHost(@Nullable RequestInterceptor requests, boolean sharesJvm, @Nullable TestHooks test) {
+record NodeHost(
+        @Nullable RequestInterceptor requests,
+        boolean sharesJvm,
+        @Nullable TestHooks test) {
     static final NodeHost PLAIN = new NodeHost(null, false, null);
 
     /** For a node that runs only for a moment, before the real one. */

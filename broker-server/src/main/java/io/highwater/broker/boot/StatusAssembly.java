@@ -1,7 +1,5 @@
 package io.highwater.broker.boot;
 
-import io.netty.channel.EventLoopGroup;
-import io.highwater.broker.observe.plugin.BrokerParts;
 import io.highwater.broker.api.RequestInterceptor;
 import io.highwater.broker.api.RequestRouter;
 import io.highwater.broker.api.groups.StateTopics;
@@ -31,6 +29,7 @@ import io.highwater.broker.observe.http.InSyncRoute;
 import io.highwater.broker.observe.http.LocalRoute;
 import io.highwater.broker.observe.http.WrongNode;
 import io.highwater.broker.observe.lint.LintWatch;
+import io.highwater.broker.observe.plugin.BrokerParts;
 import io.highwater.broker.observe.plugin.Console;
 import io.highwater.broker.observe.plugin.ConsoleContext;
 import io.highwater.broker.observe.plugin.ConsolePlugin;
@@ -52,6 +51,7 @@ import io.highwater.controlplane.ControlPlane;
 import io.highwater.controlplane.ImageListener;
 import io.highwater.coordination.group.GroupCoordination;
 import io.highwater.coordination.txn.TransactionCoordination;
+import io.netty.channel.EventLoopGroup;
 import io.vertx.core.Context;
 import io.vertx.core.internal.VertxInternal;
 import java.time.Instant;
@@ -125,21 +125,20 @@ final class StatusAssembly {
         lint = new LintWatch(status, controlPlane::image, settings, Clock.SYSTEM::wallMs);
         node.metrics().add(lint);
         console = console(new ConsoleContext(
-                        config,
-                        node.live()::current,
-                        node.vertx(),
-                        status,
-                        peers,
-                        controlPlane::image,
-                        controlPlane::activeController,
-                        settings,
-                        controlPlane::quorumState,
-                        name -> config.brokerListeners().stream()
-                                .anyMatch(each -> each.name().equals(name) && ReachedAddress.isAdvertised(config, each)),
-                        laggedMs ->
-                                hosted.get().forEach(each -> each.leaderSide().skipLagLimit(laggedMs)),
-                        HttpAssembly.whyNoRecords(config),
-                        thread));
+                config,
+                node.live()::current,
+                node.vertx(),
+                status,
+                peers,
+                controlPlane::image,
+                controlPlane::activeController,
+                settings,
+                controlPlane::quorumState,
+                name -> config.brokerListeners().stream()
+                        .anyMatch(each -> each.name().equals(name) && ReachedAddress.isAdvertised(config, each)),
+                laggedMs -> hosted.get().forEach(each -> each.leaderSide().skipLagLimit(laggedMs)),
+                HttpAssembly.whyNoRecords(config),
+                thread));
     }
 
     /** From now on the lint reports these sentences about codecs and plugins. */
@@ -303,7 +302,8 @@ final class StatusAssembly {
                 .accept(new BrokerParts(
                         groups,
                         marks,
-                        maxBytes -> new PeerRequests("live-view", node.vertx(), node.config(), connector, loops, maxBytes),
+                        maxBytes ->
+                                new PeerRequests("live-view", node.vertx(), node.config(), connector, loops, maxBytes),
                         stop -> steps.done("reads of the live view", stop::run)));
     }
 }

@@ -1,7 +1,6 @@
 package io.highwater.broker.boot;
 
 import io.highwater.broker.api.RequestInterceptor;
-import io.highwater.broker.api.configs.Kafka3Topics;
 import io.highwater.broker.partition.PartitionEvents;
 import io.highwater.controlplane.PeerAddresses;
 import io.highwater.controlplane.access.Authorizer;

@@ -3,14 +3,10 @@ package io.highwater.broker.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.broker.observe.http.HttpRules;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 

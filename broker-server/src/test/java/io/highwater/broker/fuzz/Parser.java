@@ -2,6 +2,7 @@ package io.highwater.broker.fuzz;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
+
 import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.List;
@@ -57,12 +58,15 @@ public record Parser(
     /** Tries the seeds, and {@link #rounds} mutations of them. {@code -Dseed=N} gives other mutations. */
     public void checkSeededRound() throws Exception {
         for (int i = 0; i < seeds.size(); i++) {
-            assertThat(check(seeds.get(i))).as("%s accepts its seed %d", name, i).isTrue();
+            assertThat(check(seeds.get(i)))
+                    .as("%s accepts its seed %d", name, i)
+                    .isTrue();
         }
         long seed = Long.getLong("seed", 1);
         Mutator mutator = new Mutator(seed);
         for (int round = 0; round < rounds; round++) {
-            Input input = Input.decode(mutator.mutated(seeds.get(round % seeds.size()).encode(0)));
+            Input input =
+                    Input.decode(mutator.mutated(seeds.get(round % seeds.size()).encode(0)));
             assertThatCode(() -> check(input))
                     .as("%s with -Dseed=%d in round %d", name, seed, round)
                     .doesNotThrowAnyException();

@@ -1,6 +1,5 @@
 package io.highwater.broker.cli;
 
-
 /** {@code highwater apis}. */
 final class ApisCommand extends Command {
     ApisCommand() {

@@ -1,11 +1,11 @@
 package io.highwater.broker.cli;
 
-import io.highwater.broker.cli.backup.restore.SuspendedSettings;
 import io.highwater.broker.backup.store.BackupCatalog;
 import io.highwater.broker.backup.store.BackupId;
 import io.highwater.broker.backup.store.BackupStore;
 import io.highwater.broker.backup.store.Manifest;
 import io.highwater.broker.cli.backup.RestoreFinish;
+import io.highwater.broker.cli.backup.restore.SuspendedSettings;
 import io.highwater.broker.cli.client.ClusterConnection;
 import io.highwater.coordination.history.Phrases;
 import java.io.IOException;

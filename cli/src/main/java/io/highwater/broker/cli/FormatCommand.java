@@ -1,9 +1,8 @@
 package io.highwater.broker.cli;
 
-import io.highwater.broker.boot.NodeFormatting;
-import io.highwater.broker.boot.Broker;
 import io.highwater.broker.boot.DirectoryRights;
 import io.highwater.broker.boot.Node;
+import io.highwater.broker.boot.NodeFormatting;
 import io.highwater.broker.boot.OfflineDirectories;
 import io.highwater.broker.boot.Reason;
 import io.highwater.broker.boot.StartRefusedException;

@@ -6,12 +6,11 @@ import io.highwater.broker.boot.Node;
 import io.highwater.broker.boot.Reason;
 import io.highwater.broker.boot.StartRefusedException;
 import io.highwater.broker.boot.StopRequest;
-import io.highwater.broker.cli.image.StoredPasswords;
-import io.highwater.broker.boot.TestHooks;
-import io.highwater.broker.cli.records.Shell;
-import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.cli.image.ImageFormat;
 import io.highwater.broker.cli.image.ImageSettings;
+import io.highwater.broker.cli.image.StoredPasswords;
+import io.highwater.broker.cli.records.Shell;
+import io.highwater.broker.config.BrokerConfig;
 import io.highwater.controlplane.ControlPlaneException;
 import io.highwater.controlplane.format.NodeFormat;
 import io.highwater.storage.dir.DirectoryIdentity;
@@ -44,7 +43,11 @@ record ImageNode(ImageSettings settings, ImageFormat format, BrokerConfig config
     /** Starts the formatted node. A broker from ZooKeeper's time takes the settings of topics that Kafka 3 took. */
     Broker start(StopRequest stop) {
         return settings.isLoneBroker()
-                ? Broker.start(config, settings.origin(), stop, (request, loop, onward) -> Kafka3Topics.answer(request.body(), onward))
+                ? Broker.start(
+                        config,
+                        settings.origin(),
+                        stop,
+                        (request, loop, onward) -> Kafka3Topics.answer(request.body(), onward))
                 : Broker.start(config, settings.origin(), stop);
     }
 

@@ -1,8 +1,8 @@
 package io.highwater.broker.cli;
 
-import io.highwater.broker.cli.image.LoneBroker;
 import io.highwater.broker.boot.Reason;
 import io.highwater.broker.boot.StartRefusedException;
+import io.highwater.broker.cli.image.LoneBroker;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.InvalidSettingException;
 import io.highwater.broker.config.SettingsFile;

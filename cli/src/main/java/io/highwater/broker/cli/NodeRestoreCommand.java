@@ -1,7 +1,5 @@
 package io.highwater.broker.cli;
 
-import io.highwater.broker.cli.backup.restore.NodeRestore;
-import io.highwater.broker.cli.backup.restore.RestorePlan;
 import io.highwater.broker.backup.store.BackupCatalog;
 import io.highwater.broker.backup.store.BackupCheck;
 import io.highwater.broker.backup.store.BackupId;
@@ -12,6 +10,8 @@ import io.highwater.broker.backup.store.UnfinishedTopics;
 import io.highwater.broker.boot.Node;
 import io.highwater.broker.cli.backup.BackupConsole;
 import io.highwater.broker.cli.backup.RestoreReport;
+import io.highwater.broker.cli.backup.restore.NodeRestore;
+import io.highwater.broker.cli.backup.restore.RestorePlan;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.controlplane.NodeSettings;
 import io.highwater.controlplane.format.RestoredCluster;

@@ -1,7 +1,7 @@
 package io.highwater.broker.cli;
 
-import io.highwater.broker.boot.NodeFormatting;
 import io.highwater.broker.boot.Broker;
+import io.highwater.broker.boot.NodeFormatting;
 import io.highwater.broker.boot.StartRefusedException;
 import io.highwater.broker.boot.StopRequest;
 import io.highwater.broker.cli.local.StopFile;

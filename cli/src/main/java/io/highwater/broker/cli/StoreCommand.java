@@ -1,6 +1,5 @@
 package io.highwater.broker.cli;
 
-import io.highwater.broker.cli.backup.restore.NodeRestore;
 import io.highwater.broker.backup.store.BackupHistories;
 import io.highwater.broker.backup.store.BackupId;
 import io.highwater.broker.backup.store.BackupStore;
@@ -8,6 +7,7 @@ import io.highwater.broker.backup.store.StoreRetries;
 import io.highwater.broker.boot.Reason;
 import io.highwater.broker.boot.StartRefusedException;
 import io.highwater.broker.cli.backup.BackupConsole;
+import io.highwater.broker.cli.backup.restore.NodeRestore;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.controlplane.ControlPlaneException;
 import io.highwater.storage.dir.DirectoryRefusedException;

@@ -1,9 +1,9 @@
 package io.highwater.broker.cli;
 
-import org.junit.jupiter.api.Test;
 import io.highwater.broker.fuzz.Input;
 import io.highwater.broker.fuzz.Parser;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 
 /** The options of a command, which is not run. */
 class CommandLineFuzzTest {
@@ -22,6 +22,7 @@ class CommandLineFuzzTest {
                                 .name
                                 .isEmpty())
                 .declaring(WrongUsageException.class)
-                .allocating(256 << 10, 256).checkSeededRound();
+                .allocating(256 << 10, 256)
+                .checkSeededRound();
     }
 }

@@ -1,17 +1,17 @@
 package io.highwater.broker.cli;
 
-import io.highwater.broker.boot.NodeFormatting;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.highwater.broker.boot.Broker;
+import io.highwater.broker.boot.NodeFormatting;
 import io.highwater.broker.boot.StopRequest;
+import io.highwater.broker.cli.image.ImageSettings.Purpose;
+import io.highwater.broker.cli.image.TestContainer;
 import io.highwater.broker.cli.records.Shell;
 import io.highwater.broker.config.BrokerConfig;
-import io.highwater.broker.cli.image.ImageSettings.Purpose;
 import io.highwater.broker.config.ListenerEndpoint;
-import io.highwater.broker.cli.image.TestContainer;
 import io.highwater.broker.security.TestCertificate;
 import io.highwater.broker.security.TestCertificates;
 import io.highwater.storage.dir.FileTree;

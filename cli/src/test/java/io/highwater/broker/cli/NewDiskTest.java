@@ -1,11 +1,10 @@
 package io.highwater.broker.cli;
 
-import io.highwater.broker.boot.NodeFormatting;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.highwater.broker.boot.Broker;
 import io.highwater.broker.boot.Node;
+import io.highwater.broker.boot.NodeFormatting;
 import io.highwater.broker.boot.OfflineDirectories;
 import io.highwater.broker.boot.Reason;
 import io.highwater.broker.boot.StartRefusedException;

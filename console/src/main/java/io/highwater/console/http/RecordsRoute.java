@@ -1,6 +1,5 @@
 package io.highwater.console.http;
 
-import java.util.function.Supplier;
 import io.highwater.broker.observe.http.Answers;
 import io.highwater.broker.observe.http.BadRequestException;
 import io.highwater.broker.observe.http.ClientAccount;
@@ -22,6 +21,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** {@code /api/records/TOPIC} and below. {@link HttpRights} has checked that the user may read the topic. Event loops. */

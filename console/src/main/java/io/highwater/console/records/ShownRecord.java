@@ -1,7 +1,7 @@
 package io.highwater.console.records;
 
-import io.highwater.broker.peer.FetchedBatch.Outcome;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.highwater.broker.peer.FetchedBatch.Outcome;
 import io.highwater.coordination.history.Phrases;
 import io.highwater.storage.validation.RecordPreview;
 import io.highwater.storage.validation.RecordPreviews;

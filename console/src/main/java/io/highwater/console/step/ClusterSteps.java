@@ -1,9 +1,9 @@
 package io.highwater.console.step;
 
 import io.highwater.broker.inspection.Cause;
+import io.highwater.console.view.BrokerAnswers;
 import io.highwater.console.why.WhyReport;
 import io.highwater.console.why.WhyReport.Finding;
-import io.highwater.console.view.BrokerAnswers;
 import io.highwater.controlplane.BrokerView;
 import io.highwater.controlplane.ClusterImage;
 import java.util.ArrayList;

@@ -4,11 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.highwater.broker.peer.FetchedBatch.Outcome;
 import io.highwater.console.records.MemoryLeaders.Log;
 import io.highwater.console.records.RecordQuery.Origin;
 import io.highwater.console.records.RecordQuery.Scope;
 import io.highwater.console.records.SearchReport.Skipped;
-import io.highwater.broker.peer.FetchedBatch.Outcome;
 import io.highwater.storage.validation.RecordPreviews;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -5,10 +5,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.highwater.broker.boot.Broker;
 import io.highwater.broker.boot.StopRequest;
-import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.cli.image.ImageSettings.Purpose;
-import io.highwater.broker.config.SettingsFile;
 import io.highwater.broker.cli.image.TestContainer;
+import io.highwater.broker.config.BrokerConfig;
+import io.highwater.broker.config.SettingsFile;
 import io.highwater.broker.security.HttpLogins;
 import io.highwater.broker.security.HttpTickets;
 import io.highwater.broker.security.TestCertificate;

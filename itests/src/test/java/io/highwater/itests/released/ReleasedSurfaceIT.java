@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.broker.inspection.LeaderState;
 import io.highwater.broker.observe.http.Json;
-import io.highwater.console.why.WhyReport;
 import io.highwater.console.view.PartitionReport;
+import io.highwater.console.why.WhyReport;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;

@@ -1,6 +1,5 @@
 package io.highwater.itests.rig;
 
-import io.highwater.broker.boot.NodeFormatting;
 import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Logger;
@@ -8,6 +7,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.UnsynchronizedAppenderBase;
 import io.highwater.broker.boot.Broker;
+import io.highwater.broker.boot.NodeFormatting;
 import io.highwater.broker.boot.StartRefusedException;
 import io.highwater.broker.boot.StopRequest;
 import io.highwater.broker.boot.TestHooks;
@@ -167,7 +167,9 @@ public final class InJvmNode implements AutoCloseable {
             try {
                 BrokerConfig config = BrokerConfig.load(place.settingsFile(), overrides);
                 prepare.accept(config);
-                Broker broker = hooks == null ? Broker.start(config, "a test", stop) : Broker.start(config, "a test", stop, hooks);
+                Broker broker = hooks == null
+                        ? Broker.start(config, "a test", stop)
+                        : Broker.start(config, "a test", stop, hooks);
                 hasServed = true;
                 stop.await();
                 if (isKilled) {

@@ -1,8 +1,8 @@
 package io.highwater.testkit.http;
 
 import ch.qos.logback.classic.LoggerContext;
-import io.highwater.broker.cli.logging.Logging;
 import io.highwater.broker.cli.TestKitPlugin;
+import io.highwater.broker.cli.logging.Logging;
 import io.highwater.broker.observe.http.Json;
 import io.highwater.testkit.HighwaterTestCluster;
 import java.io.PrintStream;

@@ -1,9 +1,9 @@
 package io.highwater.broker.observe.plugin;
 
-import java.util.function.Consumer;
 import io.highwater.broker.api.RequestInterceptor;
 import io.highwater.broker.observe.http.HttpRoutes;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,17 +1,17 @@
 package io.highwater.broker.observe.plugin;
 
-import java.util.concurrent.CompletionStage;
-import java.util.function.Predicate;
-import io.highwater.controlplane.QuorumState;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.TopicSettings;
 import io.highwater.broker.observe.http.AnswerThread;
 import io.highwater.broker.observe.http.HttpPeers;
 import io.highwater.broker.observe.status.BrokerStatus;
 import io.highwater.controlplane.ClusterImage;
+import io.highwater.controlplane.QuorumState;
 import io.vertx.core.Vertx;
+import java.util.concurrent.CompletionStage;
 import java.util.function.IntSupplier;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 

@@ -61,7 +61,8 @@ public record Fetched(long offset, PartitionData data, List<RecordBatch> batches
         if (filters && !isCorrupt) {
             List<SeenRecord> found = SeenRecord.of(FetchedBatch.of(data, true).stream()
                     .filter(batch -> batch.outcome() != FetchedBatch.Outcome.ABORTED)
-                    .<RecordBatch>map(batch -> MemoryRecords.readableRecords(batch.bytes()).firstBatch())
+                    .<RecordBatch>map(batch ->
+                            MemoryRecords.readableRecords(batch.bytes()).firstBatch())
                     .toList());
             Truth.checkNotAborted("the record search", found);
             truth.checkComplete("the record search", found, offset, nextOffset());

@@ -1,12 +1,12 @@
 package io.highwater.broker.cli.backup;
 
-import io.highwater.broker.cli.backup.restore.RestorePlan;
-import io.highwater.broker.cli.backup.restore.SuspendedSettings;
 import io.highwater.broker.backup.store.BackupCatalog.Topic;
 import io.highwater.broker.backup.store.ProtectiveSettings;
 import io.highwater.broker.backup.store.Suspension;
 import io.highwater.broker.backup.store.TopicRestoreMark;
 import io.highwater.broker.boot.Reason;
+import io.highwater.broker.cli.backup.restore.RestorePlan;
+import io.highwater.broker.cli.backup.restore.SuspendedSettings;
 import io.highwater.controlplane.format.RestoredCluster;
 import io.highwater.coordination.history.Phrases;
 import java.io.IOException;

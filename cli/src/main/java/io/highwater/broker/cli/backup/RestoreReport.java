@@ -1,13 +1,13 @@
 package io.highwater.broker.cli.backup;
 
-import io.highwater.broker.cli.backup.restore.NodeRestore;
-import io.highwater.broker.cli.backup.restore.RestorePlan;
 import io.highwater.broker.backup.store.BackupCatalog;
 import io.highwater.broker.backup.store.BackupHistories;
 import io.highwater.broker.backup.store.BackupId;
 import io.highwater.broker.backup.store.BackupStore;
 import io.highwater.broker.backup.store.LostRange;
 import io.highwater.broker.backup.store.Manifest;
+import io.highwater.broker.cli.backup.restore.NodeRestore;
+import io.highwater.broker.cli.backup.restore.RestorePlan;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.controlplane.format.RestoredCluster;
 import io.highwater.coordination.history.Phrases;

@@ -1,9 +1,9 @@
 package io.highwater.broker.cli.image;
 
-import io.highwater.broker.config.InvalidSettingException;
-import io.highwater.broker.config.Listeners;
 import static io.highwater.broker.config.Listeners.CLIENT_AUTH;
 
+import io.highwater.broker.config.InvalidSettingException;
+import io.highwater.broker.config.Listeners;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -4,7 +4,6 @@ import io.highwater.broker.config.Listeners;
 import io.highwater.broker.config.Variables;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -76,7 +75,8 @@ final class DraftSettings {
     /** Whether the listener has a JAAS entry for any mechanism. */
     boolean hasLoginEntry(String listener) {
         return settings.keySet().stream()
-                .anyMatch(name -> name.startsWith(Listeners.prefixOf(listener)) && name.endsWith(BitnamiUsers.JAAS) && has(name));
+                .anyMatch(name ->
+                        name.startsWith(Listeners.prefixOf(listener)) && name.endsWith(BitnamiUsers.JAAS) && has(name));
     }
 
     static boolean isSasl(String protocol) {

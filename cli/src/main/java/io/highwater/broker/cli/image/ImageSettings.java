@@ -1,10 +1,10 @@
 package io.highwater.broker.cli.image;
 
-import io.highwater.broker.config.ZooKeeperSettings;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.InvalidSettingException;
 import io.highwater.broker.config.Listeners;
 import io.highwater.broker.config.SettingsFile;
+import io.highwater.broker.config.ZooKeeperSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.highwater.broker.cli.image;
 
-import io.highwater.broker.config.Listeners;
 import io.highwater.broker.config.InvalidSettingException;
+import io.highwater.broker.config.Listeners;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

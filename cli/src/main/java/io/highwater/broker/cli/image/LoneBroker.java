@@ -1,6 +1,5 @@
 package io.highwater.broker.cli.image;
 
-import java.util.function.Consumer;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.Defaults;
 import io.highwater.broker.config.InvalidSettingException;
@@ -16,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.security.authenticator.SaslClientCallbackHandler;
 

@@ -1,9 +1,9 @@
 package io.highwater.broker.cli.restore;
 
-import io.highwater.broker.cli.backup.restore.RestorePlan;
 import io.highwater.broker.backup.store.BackupCatalog;
 import io.highwater.broker.backup.store.Suspension;
 import io.highwater.broker.backup.store.TopicRestoreMark;
+import io.highwater.broker.cli.backup.restore.RestorePlan;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,11 +1,11 @@
 package io.highwater.broker.cli.image;
 
-import io.highwater.broker.config.InvalidSettingException;
-import io.highwater.broker.config.SettingsFile;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.highwater.broker.cli.image.ImageSettings.Purpose;
+import io.highwater.broker.config.InvalidSettingException;
+import io.highwater.broker.config.SettingsFile;
 import io.highwater.controlplane.access.PublicPassword;
 import java.io.IOException;
 import java.nio.charset.Charset;

@@ -1,10 +1,10 @@
 package io.highwater.broker.cli.image;
 
-import io.highwater.broker.config.BrokerConfig;
-import io.highwater.broker.config.ListenerEndpoint;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.highwater.broker.config.BrokerConfig;
+import io.highwater.broker.config.ListenerEndpoint;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
