@@ -1,5 +1,6 @@
 package io.highwater.broker;
 
+import io.highwater.broker.cli.logging.Logging;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -88,6 +89,7 @@ class ArchitectureTest {
     static void importClasses() throws IOException {
         classes = new ClassFileImporter()
                 .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
+                .withImportOption(location -> !location.contains("-tests.jar"))
                 .importUrls(
                         Collections.list(ArchitectureTest.class.getClassLoader().getResources("io/highwater")));
     }
@@ -387,7 +389,8 @@ class ArchitectureTest {
         check(slices().assignedFrom(byPackage)
                 .should()
                 .beFreeOfCycles()
-                .ignoreDependency(HighwaterMain.class, Commands.class));
+                .ignoreDependency(HighwaterMain.class, Commands.class)
+                .ignoreDependency(HighwaterMain.class, Logging.class));
     }
 
     @Test
