@@ -1,6 +1,5 @@
 package io.highwater.broker;
 
-import io.highwater.broker.cli.logging.Logging;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -21,6 +20,7 @@ import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.highwater.broker.boot.HighwaterMain;
 import io.highwater.broker.cli.Commands;
+import io.highwater.broker.cli.logging.Logging;
 import io.highwater.broker.partition.LogMaintenance;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.peer.PeerRequest;

@@ -2,9 +2,9 @@ package io.highwater.broker.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.broker.cli.image.ImageSettings.Purpose;
+import io.highwater.broker.cli.image.TestContainer;
 import io.highwater.broker.config.BrokerConfig;
-import io.highwater.broker.config.ImageSettings.Purpose;
-import io.highwater.broker.config.TestContainer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
