@@ -58,6 +58,7 @@ class ManualNamesTest {
         known.addAll(ProducerConfig.configNames());
         known.addAll(ConsumerConfig.configNames());
         known.add(StreamsConfig.STATE_DIR_CONFIG);
+        known.add(StreamsConfig.COMMIT_INTERVAL_MS_CONFIG);
         known.addAll(OTHER_NAMES);
 
         for (ManualPage page : ManualPage.all()) {
