@@ -44,13 +44,8 @@
 
   <profiles>
     <profile>
-      <!-- Everything that runs, as jars in one folder: what bin/highwater builds on first use. -->
+      <!-- The jars of a node, in one folder. The launcher moves them, and adds those of cli and testkit. -->
       <id>dist</id>
-      <properties>
-        <dist.directory>${project.build.directory}/dist/lib</dist.directory>
-        <dist.phase>package</dist.phase>
-        <dist.quick.phase>none</dist.quick.phase>
-      </properties>
       <dependencies>
         <!-- TLS by OpenSSL, where the system is one of these; the JDK's elsewhere. -->
         <dependency>
@@ -69,33 +64,13 @@
       <build>
         <plugins>
           <plugin>
-            <artifactId>maven-jar-plugin</artifactId>
-            <configuration>
-              <outputDirectory>${dist.directory}</outputDirectory>
-            </configuration>
-          </plugin>
-          <plugin>
-            <artifactId>maven-dependency-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>dist</id>
-                <phase>${dist.phase}</phase>
-                <goals><goal>copy-dependencies</goal></goals>
-                <configuration>
-                  <outputDirectory>${dist.directory}</outputDirectory>
-                  <includeScope>runtime</includeScope>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
             <!-- Only copies the jars, to WEB-INF/lib. The dependency plugin would download far more to do that. -->
             <artifactId>maven-war-plugin</artifactId>
             <version>3.4.0</version>
             <executions>
               <execution>
                 <id>dist</id>
-                <phase>${dist.quick.phase}</phase>
+                <phase>package</phase>
                 <goals><goal>exploded</goal></goals>
                 <configuration>
                   <webappDirectory>${project.build.directory}/jars</webappDirectory>
@@ -106,14 +81,6 @@
           </plugin>
         </plugins>
       </build>
-    </profile>
-    <profile>
-      <!-- The launcher adds this one, and moves the jars itself. -->
-      <id>quick</id>
-      <properties>
-        <dist.phase>none</dist.phase>
-        <dist.quick.phase>package</dist.quick.phase>
-      </properties>
     </profile>
   </profiles>
 </project>

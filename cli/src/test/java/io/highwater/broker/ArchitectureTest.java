@@ -436,7 +436,7 @@ class ArchitectureTest {
 
     /** Waits grow by Kafka's {@code ExponentialBackoff}. Only {@code replication}, which knows no library, has its own. */
     @ParameterizedTest
-    @ValueSource(strings = {"storage", "control-plane", "coordination", "tiering", "broker-server", "cli"})
+    @ValueSource(strings = {"storage", "control-plane", "coordination", "tiering", "broker-server", "console", "cli"})
     void nobodyWritesABackOff(String module) throws IOException {
         String wait = "(backoff|retry|pause|delay)\\w*";
         Pattern doubling = Pattern.compile("(?i)2 \\* \\w*" + wait + "|" + wait + " (\\*=? 2|<<)");

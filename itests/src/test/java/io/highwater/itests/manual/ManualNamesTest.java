@@ -146,7 +146,7 @@ class ManualNamesTest {
     void eachTestThatThePagesOnDurabilityNameExists() throws IOException {
         Set<String> tests = new HashSet<>();
         for (String module :
-                List.of("storage", "replication", "broker-server", "cli", "itests", "testkit", "coordination")) {
+                List.of("storage", "replication", "broker-server", "console", "cli", "itests", "testkit", "coordination")) {
             try (Stream<Path> files = Files.walk(Path.of("..", module, "src/test/java"))) {
                 files.forEach(file -> tests.add(file.getFileName().toString().replace(".java", "")));
             }
