@@ -154,7 +154,16 @@ public final class Broker {
      * @throws StartRefusedException if this fails
      */
     public static void format(BrokerConfig config) {
-        NodeFormatting.format(config, config.quorumVoters().isEmpty() ? null : InitialVoters.joining());
+        format(config, config.quorumVoters().isEmpty() ? null : InitialVoters.joining());
+    }
+
+    /**
+     * The same with the first voters of a dynamic quorum.
+     *
+     * @param voters null if the user has named none
+     */
+    public static void format(BrokerConfig config, @Nullable InitialVoters voters) {
+        NodeFormatting.format(config, voters);
     }
 
     /** Whether this start has formatted the log directories. */
