@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 class BusyBackupsIT {
     private static final int BACKUPS = Integer.getInteger("highwater.backups", 2);
     private static final List<Reaction> FAILURES =
-            List.copyOf(EnumSet.complementOf(EnumSet.of(Reaction.SERVE, Reaction.FULL)));
+            List.copyOf(EnumSet.complementOf(EnumSet.of(Reaction.SERVE, Reaction.FULL, Reaction.EXPIRED)));
 
     private final AtomicInteger requests = new AtomicInteger();
 

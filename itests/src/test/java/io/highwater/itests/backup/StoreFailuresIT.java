@@ -143,6 +143,8 @@ class StoreFailuresIT {
 
             if (failure == Reaction.FULL) {
                 outcome.hasMessageContaining("QuotaExceeded");
+            } else if (failure == Reaction.EXPIRED) {
+                outcome.hasMessageContaining("ExpiredToken");
             } else {
                 outcome.doesNotThrowAnyException();
             }
