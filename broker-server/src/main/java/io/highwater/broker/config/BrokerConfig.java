@@ -93,7 +93,11 @@ public final class BrokerConfig {
         return given;
     }
 
-    /** @param isFromFile whether the settings describe a whole node, and not only what differs from a single one */
+    /**
+     * Checks settings that have been read.
+     *
+     * @param isFromFile whether the settings describe a whole node, and not only what differs from a single one
+     */
     public static BrokerConfig ofGiven(Map<String, String> given, boolean isFromFile) {
         try {
             return of(isFromFile ? given : Defaults.singleNode(given));

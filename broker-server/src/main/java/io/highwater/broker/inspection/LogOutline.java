@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param size about {@code retention.bytes}; null without that limit
  * @param compaction null unless the topic is compacted
  * @param createdAgoMs since this replica's directory was created; null if that is not known
+ * @param tail null if the last batches are corrupt
  */
 public record LogOutline(
         long writtenAgoMs,
@@ -23,7 +24,7 @@ public record LogOutline(
         @Nullable Sentence size,
         @Nullable Sentence compaction,
         @Nullable Long createdAgoMs,
-        Tail tail) {
+        @Nullable Tail tail) {
     /**
      * What is known of the last offsets below the high watermark.
      *

@@ -49,13 +49,12 @@ record GroupLag(
                 long lag = leader.range().lagOf(each);
                 LogOutline outline =
                         each.shareLag() == null ? evidence.outlines().get(name) : null;
-                long lastMarkers =
-                        outline == null ? 0 : Math.min(lag, end - outline.tail().markersFrom());
+                LogOutline.Tail tail = outline == null ? null : outline.tail();
+                long lastMarkers = tail == null ? 0 : Math.min(lag, end - tail.markersFrom());
                 lags.put(name, lag);
                 withoutMarkers.put(name, lag - lastMarkers);
                 isIdle &= lag == lastMarkers || (outline != null && outline.writtenAgoMs() >= IDLE_MS);
-                aborted +=
-                        outline == null ? 0 : Math.min(lag, end - outline.tail().abortedFrom()) - lastMarkers;
+                aborted += tail == null ? 0 : Math.min(lag, end - tail.abortedFrom()) - lastMarkers;
             }
         }
         return new GroupLag(
