@@ -145,8 +145,8 @@ class ManualNamesTest {
     @Test
     void eachTestThatThePagesOnDurabilityNameExists() throws IOException {
         Set<String> tests = new HashSet<>();
-        for (String module :
-                List.of("storage", "replication", "broker-server", "console", "cli", "itests", "testkit", "coordination")) {
+        for (String module : List.of(
+                "storage", "replication", "broker-server", "console", "cli", "itests", "testkit", "coordination")) {
             try (Stream<Path> files = Files.walk(Path.of("..", module, "src/test/java"))) {
                 files.forEach(file -> tests.add(file.getFileName().toString().replace(".java", "")));
             }
