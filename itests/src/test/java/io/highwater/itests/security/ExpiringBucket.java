@@ -9,6 +9,7 @@ import io.highwater.itests.backup.MemoryBucket.Reaction;
 import io.highwater.itests.rig.Ports;
 import io.highwater.tiering.store.SeaweedFs;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
@@ -20,8 +21,10 @@ final class ExpiringBucket implements AutoCloseable {
     private static final Duration LIFETIME = Duration.ofSeconds(5);
 
     private final MemoryBucket bucket = new MemoryBucket();
-    private final HttpServer credentials =
-            HttpServer.create(new InetSocketAddress("127.0.0.1", Ports.free(1).get(0)), 0);
+    private final HttpServer credentials = HttpServer.create(
+            new InetSocketAddress(
+                    InetAddress.getLoopbackAddress(), Ports.free(1).get(0)),
+            0);
     private final AtomicInteger segments = new AtomicInteger();
 
     ExpiringBucket() throws IOException {
