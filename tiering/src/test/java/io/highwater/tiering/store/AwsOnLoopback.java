@@ -28,7 +28,7 @@ final class AwsOnLoopback implements AutoCloseable {
     private final HttpServer server;
 
     AwsOnLoopback() throws IOException {
-        server = HttpServer.create(new InetSocketAddress(InetAddress.getByName("127.0.0.1"), 0), 0);
+        server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/bucket", this::serveBucket);
         server.createContext("/", this::giveCredentials);
         server.start();
