@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /**
  * A store without keys in its settings finds credentials in the SDK's usual places. It runs in a process with an
  * environment of its own, which resolves no host name and does not ask the instance metadata service.
+ * Not on Windows, because one source of credentials runs {@code /bin/cat}.
  */
 @Tag("long")
 @DisabledOnOs(OS.WINDOWS)
