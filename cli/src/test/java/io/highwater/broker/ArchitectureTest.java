@@ -467,6 +467,21 @@ class ArchitectureTest {
                 .callConstructor(ProduceRequestData.class));
     }
 
+    /** The exceptions read into direct buffers, which need none of the JDK. */
+    @Test
+    void storageReadsAndWritesChannelsThroughFileBytes() {
+        check(noClasses()
+                .that()
+                .resideInAPackage(ROOT + "storage..")
+                .and()
+                .haveNameNotMatching(".*\\.(FileBytes|SegmentReader|UncachedFile|ColdPages)")
+                .should()
+                .callCodeUnitWhere(DescribedPredicate.describe(
+                        "reads or writes a FileChannel",
+                        call -> call.getTargetOwner().isEquivalentTo(FileChannel.class)
+                                && call.getName().matches("read|write"))));
+    }
+
     @Test
     void noPackageIsForEverything() {
         check(noClasses().should().resideInAnyPackage("..common..", "..util..", "..utils..", "..core.."));

@@ -9,12 +9,16 @@ import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.common.protocol.Errors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The appends of one leader that wait for the disk. They run in order, and occupy one disk worker at most. A connection
  * has those of one request at most. Any thread.
  */
 final class AppendQueue {
+    private static final Logger LOG = LoggerFactory.getLogger(AppendQueue.class);
+
     private final DiskWorkers disk;
     private final DirectoryDisk directory;
     private final AtomicReference<Future<?>> last = new AtomicReference<>(Future.succeededFuture());
@@ -38,6 +42,7 @@ final class AppendQueue {
                             if (ran.succeeded()) {
                                 ran.result().onComplete(answer);
                             } else {
+                                LOG.error("an append failed; the client is told KAFKA_STORAGE_ERROR", ran.cause());
                                 answer.complete(AppendOutcome.refused(
                                         Errors.KAFKA_STORAGE_ERROR, ran.cause().getMessage()));
                             }

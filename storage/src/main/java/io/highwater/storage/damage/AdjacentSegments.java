@@ -1,6 +1,7 @@
 package io.highwater.storage.damage;
 
 import io.highwater.storage.segment.SegmentFiles;
+import io.highwater.storage.system.FileBytes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -132,7 +133,7 @@ final class AdjacentSegments {
     static OptionalLong lastIndexEntry(Path directory, long base) throws IOException {
         try (FileChannel index = FileChannel.open(SegmentFiles.file(directory, base, SegmentFiles.OFFSET_INDEX))) {
             ByteBuffer entry = ByteBuffer.allocate(INDEX_ENTRY_BYTES);
-            index.read(entry, Math.max(0, index.size() - INDEX_ENTRY_BYTES));
+            FileBytes.read(index, entry, Math.max(0, index.size() - INDEX_ENTRY_BYTES));
             return entry.hasRemaining() ? OptionalLong.empty() : OptionalLong.of(entry.getLong(0));
         } catch (NoSuchFileException e) {
             return OptionalLong.empty();

@@ -1,8 +1,11 @@
 package io.highwater.storage.dir;
 
+import io.highwater.storage.system.FileBytes;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
 import java.nio.charset.MalformedInputException;
-import java.nio.file.Files;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -26,7 +29,8 @@ public final class CheckpointFormat {
      */
     public static List<String> readLines(Path file) throws IOException {
         try {
-            return entries(file, Files.readString(file).lines().toList());
+            CharBuffer text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(FileBytes.readAll(file)));
+            return entries(file, text.toString().lines().toList());
         } catch (NoSuchFileException e) {
             return List.of();
         } catch (MalformedInputException e) {

@@ -5,6 +5,7 @@ import io.highwater.storage.damage.WholeSegment;
 import io.highwater.storage.epoch.LeaderEpochHistory;
 import io.highwater.storage.segment.BatchHeader;
 import io.highwater.storage.segment.SegmentFiles;
+import io.highwater.storage.system.FileBytes;
 import io.highwater.storage.system.FileRules;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -163,7 +164,7 @@ final class LeftoverFiles {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
             for (long position = 0; position + BatchHeader.SIZE <= channel.size(); ) {
                 header.clear();
-                channel.read(header, position);
+                FileBytes.read(channel, header, position);
                 int size = BatchHeader.sizeInBytes(header, 0);
                 if (size < 0 || header.hasRemaining()) {
                     break;

@@ -4,6 +4,7 @@ import io.highwater.storage.dir.DurableFiles;
 import io.highwater.storage.segment.BatchHeader;
 import io.highwater.storage.segment.OverflowedSegmentException;
 import io.highwater.storage.segment.SegmentFiles;
+import io.highwater.storage.system.FileBytes;
 import io.highwater.storage.system.FileRules;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -55,7 +56,7 @@ final class SegmentSplit {
         long start = 0;
         ByteBuffer header = ByteBuffer.allocate(BatchHeader.SIZE);
         for (long position = 0; position + BatchHeader.SIZE <= whole.size(); ) {
-            whole.read(header.clear(), position);
+            FileBytes.read(whole, header.clear(), position);
             int size = header.hasRemaining() ? -1 : BatchHeader.sizeInBytes(header, 0);
             if (size < 0) {
                 break;

@@ -1,10 +1,10 @@
 package io.highwater.storage.producer;
 
+import io.highwater.storage.system.FileBytes;
 import io.highwater.storage.system.FileRules;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
@@ -55,9 +55,7 @@ final class ProducerSnapshot {
     }
 
     static void write(FileChannel channel, ByteBuffer bytes) throws IOException {
-        while (bytes.hasRemaining()) {
-            channel.write(bytes);
-        }
+        FileBytes.write(channel, bytes);
     }
 
     private static void deleteQuietly(Path file, IOException cause) {
@@ -97,7 +95,7 @@ final class ProducerSnapshot {
     }
 
     static List<ProducerState> read(Path file) throws IOException {
-        return parse(file, ByteBuffer.wrap(Files.readAllBytes(file)));
+        return parse(file, ByteBuffer.wrap(FileBytes.readAll(file)));
     }
 
     /** @param file for messages */

@@ -1,8 +1,8 @@
 package io.highwater.storage.producer;
 
+import io.highwater.storage.system.FileBytes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
@@ -13,7 +13,7 @@ public final class SnapshotCheck {
     /** False also if there is no such file. */
     public static boolean isWhole(Path file) throws IOException {
         try {
-            return isWhole(ByteBuffer.wrap(Files.readAllBytes(file)));
+            return isWhole(ByteBuffer.wrap(FileBytes.readAll(file)));
         } catch (NoSuchFileException e) {
             return false;
         }

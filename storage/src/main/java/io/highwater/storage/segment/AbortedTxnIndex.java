@@ -1,5 +1,6 @@
 package io.highwater.storage.segment;
 
+import io.highwater.storage.system.FileBytes;
 import io.highwater.storage.system.FileRules;
 import java.io.BufferedInputStream;
 import java.io.Closeable;
@@ -130,7 +131,7 @@ final class AbortedTxnIndex implements Closeable {
                 .flip();
         long position = (long) at * ENTRY_SIZE;
         while (buffer.hasRemaining()) {
-            channel().write(buffer, position + buffer.position());
+            FileBytes.write(channel(), buffer, position + buffer.position());
         }
         digests = digests.with(digest(buffer.flip()));
     }
@@ -309,7 +310,7 @@ final class AbortedTxnIndex implements Closeable {
         ByteBuffer buffer = ByteBuffer.allocate(count * ENTRY_SIZE);
         long position = (long) slot * ENTRY_SIZE;
         while (buffer.hasRemaining()) {
-            if (channel().read(buffer, position + buffer.position()) < 0) {
+            if (FileBytes.read(channel(), buffer, position + buffer.position()) < 0) {
                 throw new EOFException("entry " + slot + " is beyond the end of " + path());
             }
         }

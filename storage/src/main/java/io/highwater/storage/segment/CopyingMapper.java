@@ -1,5 +1,6 @@
 package io.highwater.storage.segment;
 
+import io.highwater.storage.system.FileBytes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -34,7 +35,7 @@ final class CopyingMapper extends FileMapper {
         try {
             ByteBuffer target = mapping.bytes().slice(0, filledBytes);
             while (target.hasRemaining()) {
-                if (channel.read(target, target.position()) < 0) {
+                if (FileBytes.read(channel, target, target.position()) < 0) {
                     break; // something else has cut the file, which checks find
                 }
             }

@@ -1,5 +1,6 @@
 package io.highwater.storage.segment;
 
+import io.highwater.storage.system.FileBytes;
 import io.highwater.storage.system.FileRules;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -173,8 +174,8 @@ final class IndexFile {
         try (FileChannel channel = FileChannel.open(path(), StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             long start = (long) fromSlot * entrySize;
             ByteBuffer stored = ByteBuffer.allocate((toSlot - fromSlot) * entrySize);
-            channel.read(stored, start);
-            channel.write(stored.flip(), start);
+            FileBytes.read(channel, stored, start);
+            FileBytes.write(channel, stored.flip(), start);
         } catch (NoSuchFileException e) {
             return; // something else has deleted it, which checks find
         }
@@ -379,7 +380,7 @@ final class IndexFile {
 
     private boolean isZero(FileChannel channel, int slot) throws IOException {
         ByteBuffer entry = ByteBuffer.allocate(entrySize);
-        channel.read(entry, (long) slot * entrySize);
+        FileBytes.read(channel, entry, (long) slot * entrySize);
         return isZero(entry.clear(), 0, entrySize);
     }
 
@@ -406,7 +407,7 @@ final class IndexFile {
         for (int position = from; position < to; ) {
             ByteBuffer zeros = ZEROS.duplicate();
             zeros.limit(Math.min(zeros.capacity(), to - position));
-            position += channel.write(zeros, position);
+            position += FileBytes.write(channel, zeros, position);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.highwater.storage.segment;
 
+import io.highwater.storage.system.FileBytes;
 import io.highwater.storage.system.FileRules;
 import java.io.Closeable;
 import java.io.IOException;
@@ -199,11 +200,8 @@ final class LogFile implements Closeable {
      */
     synchronized void append(ByteBuffer data) throws IOException {
         int size = data.remaining();
-        int start = data.position();
         try {
-            while (data.hasRemaining()) {
-                write(data, (long) end + data.position() - start);
-            }
+            write(data, end);
         } catch (IOException | RuntimeException e) {
             undo(size, e);
             throw e;
@@ -287,7 +285,7 @@ final class LogFile implements Closeable {
     private synchronized void switchTo(FileChannel copy, FileChannel old, int newEnd) throws IOException {
         try {
             if (length > newEnd) { // a reader with the old end may yet map the copy
-                copy.write(ByteBuffer.allocate(1), length - 1);
+                FileBytes.write(copy, ByteBuffer.allocate(1), length - 1);
             }
         } catch (IOException e) {
             copy.close();
@@ -345,10 +343,8 @@ final class LogFile implements Closeable {
     void readInto(ByteBuffer buffer, int position, int end) throws IOException {
         int start = buffer.position();
         buffer.limit(start + Math.min(buffer.remaining(), end - position));
-        while (buffer.hasRemaining()) {
-            if (channel().read(buffer, (long) position + buffer.position() - start) < 0) {
-                throw new IOException(path() + " ends before byte " + end);
-            }
+        if (buffer.hasRemaining() && FileBytes.read(channel(), buffer, position) < buffer.limit() - start) {
+            throw new IOException(path() + " ends before byte " + end);
         }
     }
 
@@ -390,10 +386,7 @@ final class LogFile implements Closeable {
         }
         ByteBuffer bytes = ByteBuffer.allocate(sizeBytes);
         readInto(bytes, position, end);
-        bytes.flip();
-        while (bytes.hasRemaining()) {
-            channel().write(bytes, (long) position + bytes.position());
-        }
+        FileBytes.write(channel(), bytes.flip(), position);
         if (hasName) {
             setModifiedMs(modifiedMs);
         }
@@ -447,7 +440,7 @@ final class LogFile implements Closeable {
             try (FileChannel file = FileChannel.open(path(), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
                 if (length > 0) {
                     damaged = true;
-                    file.write(ByteBuffer.allocate(1), length - 1);
+                    FileBytes.write(file, ByteBuffer.allocate(1), length - 1);
                 }
             }
         }
@@ -477,7 +470,7 @@ final class LogFile implements Closeable {
 
     /** Returns how many bytes were written. */
     private int write(ByteBuffer data, long position) throws IOException {
-        int written = channel().write(data, position);
+        int written = FileBytes.write(channel(), data, position);
         isUnsynced = true;
         MappedRegion current = region;
         if (MappedRegion.IS_COPY && current != null) {

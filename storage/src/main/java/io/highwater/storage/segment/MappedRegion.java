@@ -1,5 +1,6 @@
 package io.highwater.storage.segment;
 
+import io.highwater.storage.system.FileBytes;
 import io.highwater.storage.system.FileRules;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -65,10 +66,7 @@ final class MappedRegion implements AutoCloseable {
 
     /** Writes the bytes from {@code start} up to {@code end} (exclusive) to the same place in the file. */
     void writeTo(FileChannel file, int start, int end) throws IOException {
-        ByteBuffer changed = bytes.slice(start, end - start);
-        while (changed.hasRemaining()) {
-            file.write(changed, (long) start + changed.position());
-        }
+        FileBytes.write(file, bytes.slice(start, end - start), start);
     }
 
     /** Whether these bytes are in memory; costs a system call. A copy waits for no log directory, so it always is. */

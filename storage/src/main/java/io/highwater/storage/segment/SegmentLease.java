@@ -1,5 +1,6 @@
 package io.highwater.storage.segment;
 
+import io.highwater.storage.system.FileBytes;
 import io.highwater.storage.system.FileRules;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -151,15 +152,7 @@ public final class SegmentLease implements AutoCloseable {
 
     /** Reads from a position until the buffer is full or the file ends, which something else may have cut. */
     public void readExisting(ByteBuffer buffer, int position) throws IOException {
-        handles().run(() -> {
-            for (long at = position; buffer.hasRemaining(); ) {
-                int read = segment.logFile().channel().read(buffer, at);
-                if (read < 0) {
-                    return;
-                }
-                at += read;
-            }
-        });
+        handles().run(() -> FileBytes.read(segment.logFile().channel(), buffer, position));
     }
 
     private LogSlice sliceAt(long fetchOffset, int position, int size) throws IOException {

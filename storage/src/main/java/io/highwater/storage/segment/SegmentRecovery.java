@@ -1,5 +1,6 @@
 package io.highwater.storage.segment;
 
+import io.highwater.storage.system.FileBytes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -119,7 +120,7 @@ public final class SegmentRecovery {
     private void readFully(ByteBuffer target, int position) throws IOException {
         int start = target.position();
         while (target.hasRemaining()) {
-            if (channel.read(target, (long) position + target.position() - start) < 0) {
+            if (FileBytes.read(channel, target, (long) position + target.position() - start) < 0) {
                 throw new IOException(segment.path() + " became shorter while it was read");
             }
         }

@@ -1,5 +1,6 @@
 package io.highwater.storage.segment;
 
+import io.highwater.storage.system.FileBytes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -56,8 +57,8 @@ abstract class SparseIndex {
                 return null;
             }
             ByteBuffer ends = ByteBuffer.allocate(2 * entrySize);
-            channel.read(ends.limit(entrySize), 0);
-            channel.read(ends.limit(2 * entrySize), size - entrySize);
+            FileBytes.read(channel, ends.limit(entrySize), 0);
+            FileBytes.read(channel, ends.limit(2 * entrySize), size - entrySize);
             if (ends.hasRemaining() || IndexFile.isZero(ends, 1, entrySize)) {
                 return null; // not trimmed, as after a crash: the last entry is somewhere before the zeros
             }

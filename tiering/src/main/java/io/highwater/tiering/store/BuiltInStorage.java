@@ -217,16 +217,19 @@ public final class BuiltInStorage implements RemoteStorageManager, ReadsIntoBuff
         byte[] epochs = new byte[epochBuffer.remaining()];
         epochBuffer.get(epochs);
         Map<IndexType, Extent> extents = new EnumMap<>(IndexType.class);
-        extents.put(IndexType.OFFSET, append(Files.readAllBytes(files.offsetIndex()), all));
-        extents.put(IndexType.TIMESTAMP, append(Files.readAllBytes(files.timeIndex()), all));
-        extents.put(IndexType.PRODUCER_SNAPSHOT, append(Files.readAllBytes(files.producerSnapshotIndex()), all));
+        extents.put(IndexType.OFFSET, append(files.offsetIndex(), all));
+        extents.put(IndexType.TIMESTAMP, append(files.timeIndex(), all));
+        extents.put(IndexType.PRODUCER_SNAPSHOT, append(files.producerSnapshotIndex(), all));
         extents.put(IndexType.LEADER_EPOCH, append(epochs, all));
         if (files.transactionIndex().isPresent()) {
-            extents.put(
-                    IndexType.TRANSACTION,
-                    append(Files.readAllBytes(files.transactionIndex().get()), all));
+            extents.put(IndexType.TRANSACTION, append(files.transactionIndex().get(), all));
         }
         return extents;
+    }
+
+    private static Extent append(Path index, ByteArrayOutputStream all) throws IOException {
+        int position = all.size();
+        return new Extent(position, Math.toIntExact(Files.copy(index, all)));
     }
 
     private static Extent append(byte[] index, ByteArrayOutputStream all) {

@@ -37,8 +37,8 @@ final class DirectoryStore implements ObjectStore {
     /** A deletion by any broker can remove an empty folder between its creation and the rename. */
     private static final int MAX_RENAME_ATTEMPTS = 100;
 
-    /** The JDK copies each write into direct memory, which its thread keeps. */
-    private static final int MAX_WRITE_BYTES = 256 << 10;
+    /** The JDK passes heap memory through a direct buffer of the same size, which its thread keeps. */
+    private static final int SLICE_BYTES = 256 << 10;
 
     private final DirectoryRoot root;
     private final ClusterHistory history;
@@ -73,7 +73,7 @@ final class DirectoryStore implements ObjectStore {
         write(key, target -> {
             InputStream source = content.get();
             OutputStream out = Channels.newOutputStream(target);
-            byte[] chunk = new byte[Math.min(length + 1, MAX_WRITE_BYTES)];
+            byte[] chunk = new byte[Math.min(length + 1, SLICE_BYTES)];
             for (int count = source.read(chunk); count >= 0; count = source.read(chunk)) {
                 out.write(chunk, 0, count);
             }
@@ -97,9 +97,11 @@ final class DirectoryStore implements ObjectStore {
         FileChannel channel = open(key);
         try (channel) {
             ByteBuffer rest = into.duplicate().rewind();
-            while (rest.hasRemaining()) {
+            while (rest.position() < into.limit()) {
+                int leftBytes = into.limit() - rest.position();
+                rest.limit(rest.position() + (rest.isDirect() ? leftBytes : Math.min(leftBytes, SLICE_BYTES)));
                 if (channel.read(rest, position + rest.position()) < 0) {
-                    throw new EOFException("it ends " + rest.remaining() + " bytes too early");
+                    throw new EOFException("it ends " + leftBytes + " bytes too early");
                 }
             }
         } catch (EOFException e) {
