@@ -1,18 +1,7 @@
 package io.highwater.broker.cli;
 
-import io.highwater.broker.boot.DirectoryRights;
-import io.highwater.broker.boot.Node;
-import io.highwater.broker.boot.NodeFormatting;
-import io.highwater.broker.boot.OfflineDirectories;
-import io.highwater.broker.boot.Reason;
-import io.highwater.broker.boot.StartRefusedException;
 import io.highwater.broker.config.BrokerConfig;
-import io.highwater.controlplane.ControlPlaneException;
-import io.highwater.controlplane.LogDirectoryIdentity;
-import io.highwater.controlplane.NodeIdentity;
-import io.highwater.controlplane.NodeSettings;
 import io.highwater.controlplane.format.FirstMetadata;
-import io.highwater.controlplane.format.NodeFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -62,39 +51,9 @@ final class FormatCommand extends Command {
     int run() {
         BrokerConfig config = node.config();
         String clusterId = givenId.isGiven() ? givenId.value() : config.getString("highwater.cluster.id");
-        NodeSettings settings = Node.settings(config);
-        boolean skipsSome = false;
-        if (ignoreFormatted.isGiven()) { // as scripts do before each start
-            OfflineDirectories offline = OfflineDirectories.forFormat(settings);
-            offline.sentences().forEach(sentence -> out.println("warning: " + sentence));
-            settings = offline.usable();
-            skipsSome = !offline.causes().isEmpty();
-        }
-        RootWarning.of(node.file.value(), settings.allDirectories()).ifPresent(out::println);
-        try {
-            if (ignoreFormatted.isGiven() && NodeFormat.isFormatted(settings)) {
-                NodeFormat.check(settings, clusterId);
-                out.println((skipsSome ? "All other" : "All") + " log directories are formatted already.");
-                return 0;
-            }
-            DirectoryRights.require(settings.allDirectories());
-            NodeIdentity identity = NodeFormat.format(
-                    settings,
-                    clusterId,
-                    voters.value,
-                    new FirstMetadata(users.values(), release.value(), levels),
-                    NodeFormatting.otherControllers(config));
-            out.println("Formatted for node " + identity.nodeId() + " of cluster " + identity.clusterId() + ":");
-            for (LogDirectoryIdentity directory : identity.directories()) {
-                out.println("  " + directory.path() + " (directory id " + directory.id() + ")");
-            }
-            if (clusterId == null && (config.quorumVoters().size() > 1 || voters.value != null)) {
-                out.println(
-                        "All nodes of a cluster need the same id: format the others with -t " + identity.clusterId());
-            }
-            return 0;
-        } catch (ControlPlaneException e) {
-            throw new StartRefusedException(Reason.of(e), e);
-        }
+        FirstMetadata metadata = new FirstMetadata(users.values(), release.value(), levels);
+        new FormatOrder(clusterId, voters.value, metadata, ignoreFormatted.isGiven())
+                .carryOut(config, node.file.value(), out);
+        return 0;
     }
 }

@@ -1,7 +1,9 @@
 package io.highwater.broker.cli;
 
+import io.highwater.broker.boot.Broker;
 import io.highwater.broker.boot.Reason;
 import io.highwater.broker.boot.StartRefusedException;
+import io.highwater.broker.boot.StopRequest;
 import io.highwater.broker.cli.image.ImageSettings;
 import io.highwater.broker.cli.image.ImageSettings.Purpose;
 import io.highwater.broker.config.InvalidSettingException;
@@ -40,7 +42,7 @@ final class ImageCommand extends Command {
     @Override
     void prepareProcess(List<String> words) {
         if (words.contains("start")) {
-            new StartCommand().prepareProcess(words);
+            ForegroundNode.prepareProcess();
         } else {
             super.prepareProcess(words);
         }
@@ -72,11 +74,14 @@ final class ImageCommand extends Command {
         } catch (InvalidSettingException | IOException e) {
             throw new StartRefusedException(Reason.of(e), e);
         }
-        if (purpose == Purpose.CHECK) {
-            return node.configure(new DoctorCommand().node).execute(shell, otherwise);
-        }
-        node.storeFirstUsers(shell);
-        return node.configure(new StartCommand().node).execute(shell, otherwise);
+        return purpose == Purpose.CHECK ? node.check(out) : ForegroundNode.run(stop -> start(node, stop));
+    }
+
+    private Broker start(ImageNode node, StopRequest stop) {
+        node.formatNew(out);
+        Broker broker = node.start(stop);
+        node.warnings(broker).forEach(warning -> shell.note("warning: " + warning));
+        return broker;
     }
 
     private ImageSettings read(Purpose purpose, @Nullable String loginFile) {

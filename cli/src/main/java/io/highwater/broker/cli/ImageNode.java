@@ -3,41 +3,52 @@ package io.highwater.broker.cli;
 import io.highwater.broker.api.configs.Kafka3Topics;
 import io.highwater.broker.boot.Broker;
 import io.highwater.broker.boot.Node;
+import io.highwater.broker.boot.NodeFormatting;
 import io.highwater.broker.boot.Reason;
 import io.highwater.broker.boot.StartRefusedException;
 import io.highwater.broker.boot.StopRequest;
+import io.highwater.broker.cli.image.FirstUser;
 import io.highwater.broker.cli.image.ImageFormat;
 import io.highwater.broker.cli.image.ImageSettings;
 import io.highwater.broker.cli.image.StoredPasswords;
-import io.highwater.broker.cli.records.Shell;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.controlplane.ControlPlaneException;
+import io.highwater.controlplane.format.FirstMetadata;
 import io.highwater.controlplane.format.NodeFormat;
 import io.highwater.storage.dir.DirectoryIdentity;
+import java.io.PrintStream;
 import java.nio.file.Files;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
-/** The node that a container describes. {@code doctor} and {@code start} get the same configuration and options from it. */
+/** The node that a container describes. {@code doctor} and {@code start} get the same configuration from it. */
 record ImageNode(ImageSettings settings, ImageFormat format, BrokerConfig config) {
     static ImageNode of(ImageSettings settings) {
         ImageFormat format = settings.format();
         return new ImageNode(settings, format, settings.config(format));
     }
 
-    /** Gives this node to {@code start} or {@code doctor}, and returns that command. */
-    Command configure(NodeOptions node) throws WrongUsageException {
-        return parse(node, formats() ? List.of("--format") : List.of());
+    /** Returns the exit code of {@code doctor}. */
+    int check(PrintStream out) throws InterruptedException {
+        boolean formats = formats();
+        return new NodeDoctor(out).run(config, null, formats, formats ? format.voters() : null);
     }
 
-    /** Only the first format of the metadata log can add users. */
-    void storeFirstUsers(Shell shell) throws Exception {
-        if (format.users().isEmpty() || hasMetadataLog()) {
-            return;
+    /** Formats the directories that are new. Only the first format of the metadata log can add users. */
+    void formatNew(PrintStream out) {
+        if (!format.users().isEmpty() && !hasMetadataLog()) {
+            List<String> users =
+                    format.users().stream().map(FirstUser::asOption).toList();
+            new FormatOrder(
+                            config.getString("highwater.cluster.id"),
+                            format.voters(),
+                            new FirstMetadata(users, null, Map.of()),
+                            true)
+                    .carryOut(config, null, out);
         }
-        List<String> options = new ArrayList<>(List.of("--ignore-formatted"));
-        format.users().forEach(user -> options.addAll(List.of("--add-scram", user.asOption())));
-        int unused = parse(new FormatCommand().node, options).execute(shell, DefaultCluster.ofThisFolder(shell));
+        if (formats()) {
+            NodeFormatting.format(config, format.voters());
+        }
     }
 
     /** Starts the formatted node. A broker from ZooKeeper's time takes the settings of topics that Kafka 3 took. */
@@ -70,14 +81,5 @@ record ImageNode(ImageSettings settings, ImageFormat format, BrokerConfig config
 
     private boolean hasMetadataLog() {
         return Files.exists(config.metadataLogDir().resolve(DirectoryIdentity.FILE_NAME));
-    }
-
-    private Command parse(NodeOptions node, List<String> formatOptions) throws WrongUsageException {
-        List<String> words = new ArrayList<>(formatOptions);
-        if (!words.isEmpty()) {
-            words.addAll(format.voterOptions());
-        }
-        node.image = this;
-        return node.command.parse(words);
     }
 }

@@ -9,7 +9,6 @@ import io.highwater.broker.config.SettingsFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /** The options that give a command the settings of a node. */
 final class NodeOptions {
@@ -18,10 +17,6 @@ final class NodeOptions {
     final Command command;
     final Option<Path> file;
     final Option<String> set;
-
-    /** Has the settings in a container; null if the options name them. */
-    @Nullable
-    ImageNode image;
 
     NodeOptions(Command command, String helpOfFile) {
         this.command = command;
@@ -43,7 +38,7 @@ final class NodeOptions {
 
     /** Loads and checks the node's configuration. */
     BrokerConfig config() {
-        return image == null ? config(false) : image.config();
+        return config(false);
     }
 
     /** The same for a command that needs only a store, so that its file need not describe a node. */

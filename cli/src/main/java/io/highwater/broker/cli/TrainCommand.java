@@ -30,7 +30,7 @@ final class TrainCommand extends Command {
 
     @Override
     int run() throws Exception {
-        StartCommand.initializeSlowClasses(); // the archive must have those too that only a restart needs
+        ForegroundNode.initializeSlowClasses(); // the archive must have those too that only a restart needs
         Path directory = Files.createTempDirectory("highwater-train-");
         try {
             // As in a container, so that the archive also has the classes for that.
@@ -39,7 +39,7 @@ final class TrainCommand extends Command {
             Broker broker = node.start(new StopRequest());
             try {
                 node.warnings(broker).forEach(shell::note);
-                var unused = ImageNode.of(node.settings()).configure(new StartCommand().node); // as a restart does
+                ImageNode.of(node.settings()).formatNew(out); // as a restart does
                 var unusedLine = Commands.parse(List.of("start", "-c", "file", "--set", "a=b")); // outside a container
                 boolean read = writeAndRead("127.0.0.1:" + broker.ports().get("PLAINTEXT"));
                 return read ? 0 : 1;

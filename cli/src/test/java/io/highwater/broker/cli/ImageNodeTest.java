@@ -5,18 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.highwater.broker.boot.Broker;
-import io.highwater.broker.boot.NodeFormatting;
 import io.highwater.broker.boot.StopRequest;
 import io.highwater.broker.cli.image.ImageSettings.Purpose;
 import io.highwater.broker.cli.image.TestContainer;
-import io.highwater.broker.cli.records.Shell;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.ListenerEndpoint;
 import io.highwater.broker.security.TestCertificate;
 import io.highwater.broker.security.TestCertificates;
 import io.highwater.storage.dir.FileTree;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.net.BindException;
@@ -385,12 +382,7 @@ class ImageNodeTest {
     }
 
     private static void format(ImageNode node) throws Exception {
-        PrintStream none = new PrintStream(OutputStream.nullOutputStream(), false, UTF_8);
-        node.storeFirstUsers(new Shell(InputStream.nullInputStream(), none, none, "", stop -> {}));
-        StartCommand start = (StartCommand) node.configure(new StartCommand().node);
-        if (start.format.isGiven()) {
-            NodeFormatting.format(start.node.config(), start.voters.value);
-        }
+        node.formatNew(new PrintStream(OutputStream.nullOutputStream(), false, UTF_8));
     }
 
     private Broker start(ImageNode node) throws Exception {

@@ -178,18 +178,14 @@ final class BackupAttempt implements AutoCloseable {
         Errors error = Errors.forCode(result.errorCode());
         if (error == Errors.CLUSTER_AUTHORIZATION_FAILED) {
             throw new Refusal(
-                    broker
-                            + " refuses: the user needs Alter on the cluster, or the broker is not Highwater 0.5 or later",
-                    false);
+                    broker + " refuses: the user needs Alter on the cluster, or the broker runs Kafka", false);
         }
         if (error != Errors.NONE) {
             String reason = Objects.requireNonNullElse(result.errorMessage(), error.message());
             throw new Refusal(broker + ": " + reason, error == Errors.BROKER_NOT_AVAILABLE);
         }
         if (result.configs().isEmpty()) {
-            throw new Refusal(
-                    broker + " runs Kafka or an older release; a backup needs Highwater 0.5 or later on all brokers",
-                    false);
+            throw new Refusal(broker + " runs Kafka; a backup needs Highwater on all brokers", false);
         }
         return MoveJson.read(result.configs().get(0).value(), Answer.class);
     }

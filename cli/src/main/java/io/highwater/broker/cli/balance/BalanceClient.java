@@ -164,7 +164,7 @@ public final class BalanceClient implements AutoCloseable {
         }
     }
 
-    /** Kafka's brokers and older releases give an empty answer. Only a broker that gives another one gets an order. */
+    /** Kafka's brokers give an empty answer. Only a broker that gives another one gets an order. */
     private Node broker() throws InterruptedException {
         if (broker != null) {
             return broker;

@@ -2,6 +2,7 @@ package io.highwater.broker.cli.image;
 
 import io.highwater.broker.config.InvalidSettingException;
 import io.highwater.broker.config.Quorum;
+import io.highwater.controlplane.format.InitialVoters;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -13,10 +14,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param isNew whether the first log directory is not formatted. Otherwise only another one can be new
  * @param clusterId null if the directories have it
- * @param voterOptions the options of {@code highwater format} that name the first voters
+ * @param voters the first voters of a dynamic quorum; null if no variable names them
  * @param users to store in a new metadata log
  */
-public record ImageFormat(boolean isNew, @Nullable String clusterId, List<String> voterOptions, List<FirstUser> users) {
+public record ImageFormat(
+        boolean isNew, @Nullable String clusterId, @Nullable InitialVoters voters, List<FirstUser> users) {
     static final String CLUSTER_ID = "highwater.cluster.id";
 
     /** Compose files for apache/kafka rely on this default, also for nodes that are only brokers. */
@@ -24,8 +26,6 @@ public record ImageFormat(boolean isNew, @Nullable String clusterId, List<String
 
     /** The id of the node that begins a dynamic quorum, or none if it exists already. */
     private static final String FIRST_VOTER = "HIGHWATER_FIRST_VOTER";
-
-    private static final List<String> JOINING = List.of("--no-initial-controllers");
 
     static ImageFormat of(
             ImageVariables variables,
@@ -46,7 +46,7 @@ public record ImageFormat(boolean isNew, @Nullable String clusterId, List<String
             }
             // A variable that begins a quorum is left over from the first start.
             return new ImageFormat(
-                    false, null, variables.get(FIRST_VOTER).equals("none") ? JOINING : List.of(), List.of());
+                    false, null, variables.get(FIRST_VOTER).equals("none") ? InitialVoters.joining() : null, List.of());
         }
         if (stored.isEmpty() && file != null) {
             refuseDataOfOlderImage(variables, settings, file);
@@ -66,28 +66,28 @@ public record ImageFormat(boolean isNew, @Nullable String clusterId, List<String
         return new ImageFormat(
                 true,
                 clusterId,
-                voterOptions(variables, settings, file != null, isController),
+                voters(variables, settings, file != null, isController),
                 isController ? users : List.of());
     }
 
-    private static List<String> voterOptions(
+    private static @Nullable InitialVoters voters(
             ImageVariables variables, DraftSettings settings, boolean hasFile, boolean isController) {
         String first = variables.get(FIRST_VOTER);
         String listed = variables.get(BitnamiConventions.INITIAL_CONTROLLERS);
         if (first.equals("none")) {
-            return JOINING;
+            return InitialVoters.joining();
         } else if (!first.matches("\\d*")) {
             throw new InvalidSettingException(FIRST_VOTER, FIRST_VOTER + " is a node id or none, not " + first);
         } else if (first.isEmpty() || !listed.isEmpty() || settings.has(Quorum.VOTERS)) {
             variables.nameIgnored(FIRST_VOTER, "the voters are listed");
-            return listed.isEmpty() || !isController ? List.of() : List.of("--initial-controllers", listed);
+            return listed.isEmpty() || !isController ? null : InitialVoters.listed(listed);
         } else if (first.equals(settings.get("node.id", "broker.id"))) {
-            return List.of("--standalone");
+            return InitialVoters.standalone();
         } else if (hasFile || settings.has(DraftSettings.ROLES)) {
-            return JOINING;
+            return InitialVoters.joining();
         }
         variables.nameIgnored(FIRST_VOTER, "without roles, one node runs alone");
-        return List.of();
+        return null;
     }
 
     /** Older images found {@code log.dirs} in a file only in its plainest form, and otherwise used their own folders. */

@@ -329,7 +329,16 @@ class ImageSettingsTest {
                 loginFile,
                 Stream.concat(COMPOSE.stream(), Stream.of(more)).toList());
         ImageFormat format = settings.format();
-        List<String> lines = new ArrayList<>(format.voterOptions());
+        List<String> lines = new ArrayList<>();
+        if (format.voters() != null) {
+            lines.addAll(
+                    switch (format.voters().kind()) {
+                        case STANDALONE -> List.of("--standalone");
+                        case LISTED ->
+                            List.of("--initial-controllers", format.voters().list());
+                        case JOINING -> List.of("--no-initial-controllers");
+                    });
+        }
         settings.config(format).raw().forEach((name, value) -> lines.add(name + "=" + value));
         format.users().forEach(user -> lines.add(user.asOption()));
         lines.addAll(container.notes());
