@@ -260,7 +260,8 @@ public final class TlsEngines implements AutoCloseable {
         try {
             factory.validateReconfiguration(newConfigs);
         } catch (ConfigException e) {
-            if (!isFailedHandshake(e) || !addsAuthority(next)) {
+            // An expired certificate fails each handshake, so it could never be replaced.
+            if (!isFailedHandshake(e) || !(end(factory).isBefore(now) || addsAuthority(next))) {
                 throw e;
             }
         }

@@ -279,6 +279,24 @@ class CertificatesTest {
         assertThat(engines.chains().equals(first)).isEqualTo(!isAccepted);
     }
 
+    /** An expired certificate fails Kafka's handshake between old and new stores, as that of another authority does. */
+    @ParameterizedTest
+    @CsvSource({"broker, 89, false", "broker, 91, true", "other, 91, false"})
+    void anExpiredCertificateDoesNotHoldUpItsRenewal(String name, int daysLater, boolean isAccepted)
+            throws IOException {
+        TestCertificates next = new TestCertificates(Files.createDirectory(directory.resolve("next")));
+        Files.move(next.endingIn(name, 200).pem(), broker.pem(), StandardCopyOption.REPLACE_EXISTING);
+        Files.move(next.authority(), broker.trusted(), StandardCopyOption.REPLACE_EXISTING);
+        Map<String, Object> configs = ListenerConfigs.of(config(broker.pem()), "INSIDE");
+        Instant now = Instant.now().plus(Duration.ofDays(daysLater));
+
+        if (isAccepted) {
+            assertThat(engines.update(configs, now)).isTrue();
+        } else {
+            assertThatExceptionOfType(ConfigException.class).isThrownBy(() -> engines.update(configs, now));
+        }
+    }
+
     private void renewWith(TestCertificate next) throws IOException {
         Files.move(next.pem(), broker.pem(), StandardCopyOption.REPLACE_EXISTING);
         look();
