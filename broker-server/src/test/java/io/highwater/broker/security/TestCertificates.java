@@ -70,12 +70,6 @@ public final class TestCertificates {
         return issue(name + "-short", certificate(name, USUAL_DAYS).notAfter(end), LOCAL_HOST);
     }
 
-    /** Another certificate for the authority's key, as PEM, which ends then. */
-    public String authorityEndingAt(Instant end) {
-        return selfSigned(certificate("authority", USUAL_DAYS).notAfter(end).keyPair(authority.getKeyPair()))
-                .getCertificatePEM();
-    }
-
     /** A certificate that is not valid yet. */
     public TestCertificate startingIn(String name, Duration time) {
         return issue(

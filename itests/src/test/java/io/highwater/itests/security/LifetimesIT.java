@@ -39,9 +39,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Under writes, all that has a lifetime is renewed, the old one expires, and then each node restarts. OAuth tokens and
- * the credentials for S3 expire all the time. The other short lifetimes begin only when the cluster runs, and their
- * successors last, so that a slow start or restart cannot use one up.
+ * Under writes, all that has a lifetime is renewed, the old one ends, and then each node restarts. OAuth tokens and the
+ * credentials for S3 expire all the time. The old certificate ends when its authority is withdrawn, and not by the clock,
+ * so that it does not matter how long the nodes take to load the next one.
  */
 @Tag("long")
 class LifetimesIT {
@@ -54,8 +54,10 @@ class LifetimesIT {
     private final Deque<AutoCloseable> started = new ArrayDeque<>();
     private final List<SteadyWriter> writers = new ArrayList<>();
     private final List<String> acknowledged = new ArrayList<>();
+    private final Instant oldEnd = Instant.now().plus(Duration.ofDays(60)).truncatedTo(SECONDS);
     private TestCertificates oldAuthority;
     private TestCertificates newAuthority;
+    private Path trustedByClients;
     private ExpiringBucket bucket;
     private ExpiringCluster cluster;
     private Admin admin;
@@ -65,11 +67,11 @@ class LifetimesIT {
     void start() throws Exception {
         oldAuthority = new TestCertificates(Files.createDirectory(directory.resolve("old")));
         newAuthority = new TestCertificates(Files.createDirectory(directory.resolve("new")));
-        Path both = Files.writeString(directory.resolve("both.pem"), pem(oldAuthority) + pem(newAuthority));
+        trustedByClients = Files.writeString(directory.resolve("clients.pem"), pem(oldAuthority) + pem(newAuthority));
         bucket = closeLater(new ExpiringBucket());
-        cluster = closeLater(new ExpiringCluster(directory, bucket, both));
+        cluster = closeLater(new ExpiringCluster(directory, bucket, trustedByClients));
         cluster.trust(pem(oldAuthority));
-        cluster.show(oldAuthority.issue("node").pem());
+        cluster.show(oldAuthority.endingAt("node", oldEnd).pem());
         cluster.startAll();
         admin = cluster.admin();
         Map<String, String> tiering = Map.of("remote.storage.enable", "true", "segment.ms", "1000");
@@ -96,14 +98,13 @@ class LifetimesIT {
         SteadyWriter withReplacedToken = write("replaced-token", login(replaced));
         awaitProgress();
 
-        Instant end = Instant.now().plus(LIFETIME).truncatedTo(SECONDS);
-        cluster.trust(oldAuthority.authorityEndingAt(end) + pem(newAuthority));
-        cluster.show(oldAuthority.endingAt("node", end).pem());
-        cluster.awaitLoaded(end, 1);
-        Instant later = end.plus(Duration.ofDays(1));
+        cluster.trust(pem(oldAuthority) + pem(newAuthority));
+        cluster.awaitLoaded(oldEnd, 1);
+        Instant later = oldEnd.plus(Duration.ofDays(1));
         cluster.show(newAuthority.endingAt("node", later).pem());
         cluster.awaitLoaded(later, 1);
         cluster.trust(pem(newAuthority));
+        Files.writeString(trustedByClients, pem(newAuthority));
 
         write("new-password", newPassword);
         end(withOldPassword);
@@ -116,7 +117,7 @@ class LifetimesIT {
         write("renewed-token", login(renewed));
 
         cluster.awaitLoaded(later, 2);
-        eventually().until(() -> Instant.now().isAfter(end) && Instant.now().isAfter(tokenEnd));
+        eventually().until(() -> Instant.now().isAfter(tokenEnd));
         for (NodeProcess node : cluster.nodes()) {
             restart(node);
             awaitProgress();
