@@ -86,6 +86,7 @@ check_settings() {
     check 'the pods can have another name' prints 0@bus-0.bus.default render '{fullnameOverride: bus}'
     check 'and a priority' prints '"high"' pod_of 'priorityClassName: high' .spec.priorityClassName
     check 'a list has commas' prints log.cleanup.policy=compact,delete render '{settings: {log.cleanup.policy: [compact, delete]}}'
+    check 'other letters than ASCII are escaped' prints 'rack=\u00fc\ud83d\ude00' render '{settings: {broker.rack: "\u00fc\U0001f600"}}'
     check 'a large number has no exponent' prints log.retention.bytes=500000000000 render '{settings: {log.retention.bytes: 500000000000}}'
     check 'a number is not rounded' fails_with 'in quotes' render '{settings: {log.retention.ms: 9223372036854775807}}'
     check 'a name is not split at its dots' fails_with 'backslash' render '{settings: {log: {retention: {ms: 1}}}}'

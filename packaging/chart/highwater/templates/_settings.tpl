@@ -100,5 +100,14 @@ listener.name.external.{{ trimPrefix "listener.name.clients." $name }}={{ includ
 {{- $value = int64 $value -}}
 {{- end -}}
 {{- end -}}
-{{- $value | toString | replace "\\" "\\\\" | replace "\n" "\\n" -}}
+{{- $text := $value | toString | replace "\\" "\\\\" | replace "\n" "\\n" -}}
+{{- range regexFindAll "[^[:ascii:]]" $text -1 -}}
+{{- $escape := printf "%+q" . | trimAll "\"" -}}
+{{- if hasPrefix "\\U" $escape -}}
+{{- $beyond := sub ($escape | replace "\\U" "0x" | int) 0x10000 -}}
+{{- $escape = printf "\\u%04x\\u%04x" (add 0xd800 (div $beyond 0x400)) (add 0xdc00 (mod $beyond 0x400)) -}}
+{{- end -}}
+{{- $text = replace . $escape $text -}}
+{{- end -}}
+{{- $text -}}
 {{- end -}}

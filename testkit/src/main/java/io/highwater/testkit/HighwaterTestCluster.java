@@ -497,7 +497,7 @@ public final class HighwaterTestCluster implements AutoCloseable {
 
     /**
      * Writes each line of a text file as a record, and returns their number when all are acknowledged. A line is a
-     * value, or a key, a tab and a value. A topic that is missing is created. The file is in UTF-8 or UTF-16.
+     * value, or a key, a tab and a value. A topic that is missing is created. The file is in UTF-8.
      */
     public int produce(String topic, Path lines) {
         if (partitionCount(topic) == 0) {

@@ -62,7 +62,7 @@ final class SettingTexts {
     /** @param location a URL, or a resource with or without {@code classpath:} */
     static Map<String, String> read(String location) {
         try (InputStream file = open(location)) {
-            return SettingsFile.read(location, file, Map.of());
+            return SettingsFile.read(file, Map.of());
         } catch (IOException | IllegalArgumentException e) {
             throw new IllegalArgumentException("cannot read the settings in " + location + ": " + e.getMessage(), e);
         }

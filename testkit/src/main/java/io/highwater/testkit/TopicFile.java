@@ -1,8 +1,7 @@
 package io.highwater.testkit;
 
 import io.highwater.broker.boot.Reason;
-import io.highwater.broker.config.TextEncodings;
-import java.io.BufferedReader;
+import io.highwater.broker.config.Utf8Lines;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -17,6 +16,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.jspecify.annotations.Nullable;
 
 /** Writes the lines of a file to a topic: see {@link HighwaterTestCluster#produce}. */
 final class TopicFile {
@@ -26,10 +26,10 @@ final class TopicFile {
     static int produce(Map<String, Object> connection, String topic, Path file) {
         List<Future<RecordMetadata>> sent = new ArrayList<>();
         try (InputStream content = Files.newInputStream(file);
-                BufferedReader lines = TextEncodings.lines(content);
                 KafkaProducer<String, String> producer =
                         new KafkaProducer<>(connection, new StringSerializer(), new StringSerializer())) {
-            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+            Utf8Lines lines = new Utf8Lines(content);
+            for (String line = next(lines, 1); line != null; line = next(lines, sent.size() + 1)) {
                 int tab = line.indexOf('\t');
                 String key = tab < 0 ? null : line.substring(0, tab);
                 Future<RecordMetadata> one = producer.send(new ProducerRecord<>(topic, key, line.substring(tab + 1)));
@@ -50,6 +50,14 @@ final class TopicFile {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted while writing to the topic " + topic, e);
+        }
+    }
+
+    private static @Nullable String next(Utf8Lines lines, int number) throws IOException {
+        try {
+            return lines.next();
+        } catch (IOException e) {
+            throw new IOException("line " + number + ": " + Reason.of(e), e);
         }
     }
 }

@@ -1,85 +1,103 @@
 package io.highwater.broker.config;
 
-import java.io.File;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringReader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.Properties;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Reads a {@code server.properties}. Kafka takes its bytes for Latin-1, and editors write UTF-8, so the same file can name two different directories. The reading that finds data counts. Without such a hint it is UTF-8, if the file is valid as that.
+ * Reads the properties file of a node or a client in Latin-1, as Kafka does. A setting that was saved in another encoding
+ * is refused, because it would name another directory, password or user than its author sees.
  */
 public final class SettingsFile {
-    private static final Logger LOG = LoggerFactory.getLogger(SettingsFile.class);
     private static final int MAX_BYTES = 16 << 20;
 
-    /** The byte order mark of UTF-8, read as Latin-1. In files that were joined, it can begin any line. */
-    private static final Pattern MARK = Pattern.compile("(?m)^\u00ef\u00bb\u00bf");
+    /** The byte order mark of UTF-8. In files that were joined, it can begin any line. */
+    private static final Pattern MARK = Pattern.compile("(?md)(?:^|(?<=\r))\u00ef\u00bb\u00bf");
+
+    /** A byte that Latin-1 has no character for, or the start of a character in UTF-8. */
+    private static final Pattern FOREIGN = Pattern.compile("[\u0080-\u009f]|[\u00c2-\u00f4][\u00a0-\u00bf]");
+
+    /** No character, so no setting has it. */
+    private static final String TAG = "\uffff";
 
     private SettingsFile() {}
 
-    /**
-     * The settings of the file, overridden by the given ones.
-     *
-     * @throws InvalidSettingException if both readings find data
-     */
+    /** The settings of the file, overridden by the given ones. */
     public static Map<String, String> read(Path file, Map<String, String> overrides) throws IOException {
         try (InputStream content = Files.newInputStream(file)) {
-            return read(file.toString(), content, overrides);
+            return read(content, overrides);
         }
     }
 
     /** The same for a file that has no path, such as a resource. */
-    public static Map<String, String> read(String file, InputStream content, Map<String, String> overrides)
-            throws IOException {
-        String latin1 = MARK.matcher(new String(bytes(content), StandardCharsets.ISO_8859_1))
-                .replaceAll("");
-        Map<String, String> asLatin1 = parse(latin1, overrides);
-        if (StandardCharsets.US_ASCII.newEncoder().canEncode(latin1)) {
-            return asLatin1;
+    public static Map<String, String> read(InputStream content, Map<String, String> overrides) throws IOException {
+        byte[] bytes = content.readNBytes(MAX_BYTES + 1);
+        if (bytes.length > MAX_BYTES) {
+            throw new IOException("it has more than " + MAX_BYTES + " bytes");
         }
-        // Line by line: a comment that was added in another encoding must not hide the data.
-        Map<String, String> asUtf8 = parse(
-                latin1.lines().map(line -> asUtf8(line).orElse(line)).collect(Collectors.joining("\n")), overrides);
-        if (asUtf8.equals(asLatin1)) {
-            return asUtf8;
+        String text = MARK.matcher(new String(bytes, ISO_8859_1)).replaceAll("");
+        int zero = text.indexOf(0);
+        if (zero >= 0) {
+            throw new IOException("line " + text.substring(0, zero + 1).lines().count()
+                    + " has a zero byte, as UTF-16 does; save the file as ASCII, Latin-1 or UTF-8");
         }
-        List<String> latin1Data = dataOnlyIn(asLatin1, asUtf8);
-        List<String> utf8Data = dataOnlyIn(asUtf8, asLatin1);
-        if (!latin1Data.isEmpty() && !utf8Data.isEmpty()) {
-            throw new InvalidSettingException(
-                    "log.dirs",
-                    file + " names " + latin1Data + " in Latin-1, as Kafka reads it, and " + utf8Data
-                            + " in UTF-8. Both hold data: move the wrong one away, or write the right name with \\uXXXX escapes");
+        Map<String, String> settings = parse(text, overrides);
+        if (FOREIGN.matcher(text).find()) {
+            refuseForeign(text, overrides);
         }
-        boolean isUtf8 =
-                !utf8Data.isEmpty() || (latin1Data.isEmpty() && asUtf8(latin1).isPresent());
-        LOG.warn(
-                "{} is read as {}. This changes {}; \\uXXXX escapes mean the same in both",
-                file,
-                isUtf8
-                        ? "UTF-8, and by Kafka as Latin-1"
-                        : "Latin-1, as by Kafka, and not as UTF-8"
-                                + (latin1Data.isEmpty() ? "" : ", because the data are in " + latin1Data),
-                asUtf8.keySet().stream()
-                        .filter(name -> !Objects.equals(asUtf8.get(name), asLatin1.get(name)))
-                        .toList());
-        return isUtf8 ? asUtf8 : asLatin1;
+        return settings;
+    }
+
+    /** Puts the number of their line in place of foreign bytes. Those of comments do not survive the parser. */
+    private static void refuseForeign(String text, Map<String, String> overrides) throws IOException {
+        StringBuilder tagged = new StringBuilder();
+        List<String> lines = text.lines().toList();
+        for (int at = 0; at < lines.size(); at++) {
+            tagged.append(FOREIGN.matcher(lines.get(at)).replaceFirst(TAG + (at + 1) + TAG))
+                    .append('\n');
+        }
+        Pattern number = Pattern.compile(TAG + "(\\d+)" + TAG);
+        for (Map.Entry<String, String> setting :
+                parse(tagged.toString(), overrides).entrySet()) {
+            Matcher found = number.matcher(setting.toString());
+            if (found.find()) {
+                throw new IOException(
+                        "line " + found.group(1) + " has characters in UTF-8 or a code page, but Highwater"
+                                + " reads Latin-1, as Kafka does. " + remedy(setting.getKey(), text));
+            }
+        }
+    }
+
+    /** Shows only values that cannot be secrets. */
+    private static String remedy(String name, String text) throws IOException {
+        if (name.contains(TAG)) {
+            return "The name of a setting must be ASCII; look for invisible characters too";
+        }
+        String ofKafka = parse(text, Map.of()).getOrDefault(name, "");
+        String meant =
+                parse(new String(text.getBytes(ISO_8859_1), UTF_8), Map.of()).getOrDefault(name, "\ufffd");
+        if (!name.matches(".*\\.(dirs?|location|file|path|rack|users|rules)|(client|group)\\.id")
+                && !(name.endsWith(".store") && ofKafka.startsWith("file:"))) {
+            return "In " + escaped(name) + ", write each as a \\uXXXX escape, such as \\u00fc for u with an umlaut."
+                    + " To keep what Kafka has read, escape each byte instead, such as \\u00c3\\u00bc";
+        }
+        String bytes = escaped(name) + "=" + escaped(ofKafka);
+        return meant.contains("\ufffd")
+                ? "Write them as \\uXXXX escapes. To keep what has been read so far, write " + bytes
+                : "Write " + escaped(name) + "=" + escaped(meant) + " or, if Kafka has used this file, " + bytes
+                        + (name.matches(".*\\.(dirs?|store)") ? " (take the one that has the data)" : "");
     }
 
     /**
@@ -113,7 +131,8 @@ public final class SettingsFile {
         return text.toString();
     }
 
-    private static String escaped(String text) {
+    /** A value as a file has it. */
+    public static String escaped(String text) {
         StringBuilder escaped = new StringBuilder();
         text.chars().forEach(each -> {
             if (each == '\\' || each == '\n') {
@@ -127,19 +146,6 @@ public final class SettingsFile {
         return escaped.toString();
     }
 
-    /** UTF-16 is converted to UTF-8. */
-    private static byte[] bytes(InputStream content) throws IOException {
-        byte[] bytes = content.readNBytes(MAX_BYTES + 1);
-        if (bytes.length > MAX_BYTES) {
-            throw new IOException("it has more than " + MAX_BYTES + " bytes");
-        }
-        return TextEncodings.withoutUtf16(bytes);
-    }
-
-    private static Optional<String> asUtf8(String latin1) {
-        return TextEncodings.decode(latin1.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
-    }
-
     private static Map<String, String> parse(String text, Map<String, String> overrides) throws IOException {
         Properties properties = new Properties();
         try {
@@ -151,31 +157,5 @@ public final class SettingsFile {
         properties.stringPropertyNames().forEach(name -> settings.put(name, properties.getProperty(name)));
         settings.putAll(overrides);
         return settings;
-    }
-
-    /** The directories with content that one reading names and the other does not, not even by a link. */
-    private static List<String> dataOnlyIn(Map<String, String> one, Map<String, String> other) throws IOException {
-        Set<String> only = directories(one);
-        only.removeAll(directories(other));
-        return only.stream().filter(SettingsFile::hasContent).toList();
-    }
-
-    private static Set<String> directories(Map<String, String> settings) throws IOException {
-        Set<String> all = new TreeSet<>();
-        for (String directory : Listeners.entries(settings.getOrDefault("log.dirs", settings.get("log.dir")))) {
-            all.add(new File(directory).getCanonicalPath());
-        }
-        String metadata = settings.get("metadata.log.dir");
-        if (metadata != null) {
-            all.add(new File(metadata.trim()).getCanonicalPath());
-        }
-        return all;
-    }
-
-    /** One that cannot be read may have some. */
-    private static boolean hasContent(String path) {
-        File directory = new File(path);
-        String[] names = directory.list((parent, name) -> !name.equals("lost+found"));
-        return names == null ? directory.exists() : names.length > 0;
     }
 }

@@ -1,8 +1,9 @@
 package io.highwater.broker.config;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.charset.Charset;
@@ -10,6 +11,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,56 +25,60 @@ class SettingsFileTest {
     Path directory;
 
     @ParameterizedTest
-    @CsvSource({
-        "ISO-8859-1,false",
-        "windows-1252,false",
-        "UTF-8,false",
-        "UTF-8,true",
-        "UTF-16LE,true",
-        "UTF-16BE,true",
-        "UTF-16LE,false",
-        "UTF-16BE,false"
-    })
-    void eachEncodingGivesTheSameSettings(Charset charset, boolean hasMark) throws IOException {
-        append((hasMark ? "\ufeff" : "") + "node.id=1\r\n# Größe\r\nbroker.rack=Zürich\r\n", charset);
+    @ValueSource(strings = {"ISO-8859-1", "windows-1252", "UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
+    void aFileMeansWhatItsAuthorSeesOrIsRefusedAtItsLine(Charset charset) throws IOException {
+        for (String mark : charset.name().startsWith("UTF") ? List.of("", "\ufeff") : List.of("")) {
+            for (String end : List.of("\n", "\r\n", "\r")) {
+                for (String rack : List.of("a", "Zürich", "€", "Å", "注文", "😀")) {
+                    if (!charset.newEncoder().canEncode(rack)) {
+                        continue;
+                    }
+                    String text = mark + "node.id=1\n" + mark + "# Größe\nbroker.rack=\\\n  " + rack + "\n";
+                    Files.writeString(file(), text.replace("\n", end), charset);
 
-        assertThat(read()).isEqualTo(Map.of("node.id", "1", "broker.rack", "Zürich"));
+                    if (charset.name().matches("UTF-(16|32).*")) {
+                        assertThatThrownBy(this::read).hasMessageContainingAll("line 1 ", "UTF-16", "save");
+                    } else if (Arrays.equals(rack.getBytes(charset), rack.getBytes(ISO_8859_1))) {
+                        assertThat(read()).isEqualTo(Map.of("node.id", "1", "broker.rack", rack));
+                    } else {
+                        assertThatThrownBy(this::read).hasMessageContainingAll("line 4 ", "Latin-1", "broker.rack=");
+                    }
+                }
+            }
+        }
+    }
+
+    /** As the {@code >>} of Windows PowerShell appends it. */
+    @Test
+    void utf16BehindPlainLinesIsRefused() throws IOException {
+        append("node.id=1\r\n", UTF_8);
+        append("# a\r\nlog.dirs=/a\r\n", StandardCharsets.UTF_16LE);
+
+        assertThatThrownBy(this::read).hasMessageContainingAll("line 2 ", "UTF-16");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"log.dirs=/a\n", "log.dirs=/ab\n"})
-    void aPlainLineBehindUtf16IsRefused(String line) throws IOException {
-        append("\ufeffnode.id=1\n", StandardCharsets.UTF_16LE);
-        append(line, StandardCharsets.UTF_8);
+    @ValueSource(
+            strings = {"log.dirs", "log.dir", "metadata.log.dir", "ssl.keystore.location", "super.users", "a.store"})
+    void aRefusalGivesALineForEachMeaning(String name) throws IOException {
+        append(name + "=file:/café\n", UTF_8);
+        String ofAuthor = name + "=file:/caf\\u00e9";
+        String ofKafka = name + "=file:/caf\\u00c3\\u00a9";
 
-        assertThatThrownBy(this::read).hasMessageContaining("UTF-16");
+        assertThatThrownBy(this::read).hasMessageContainingAll(ofAuthor, ofKafka);
+        assertThat(SettingsFile.read(file(), Map.of(name, "é"))).containsEntry(name, "é");
+        Files.writeString(file(), ofAuthor);
+        assertThat(read()).containsEntry(name, "file:/café");
+        Files.writeString(file(), ofKafka + "\n# é");
+        assertThat(read()).containsEntry(name, "file:/cafÃ©");
     }
 
     @ParameterizedTest
-    @CsvSource({"log.dirs,café", "log.dirs,cafÃ©", "log.dir,cafÃ©", "metadata.log.dir,cafÃ©"})
-    void theReadingThatFindsDataHoldsForAllSettings(String setting, String name) throws IOException {
-        String data = data(name);
-        append(setting + "=" + directory + "/café\nssl.key.password=café\n", StandardCharsets.UTF_8);
+    @ValueSource(strings = {"ssl.key.password=", "sasl.jaas.config=", "a.store=s3://a:", "of.a.plugin=", ""})
+    void aRefusalShowsNoSecret(String start) throws IOException {
+        append(start + "tide€\n", UTF_8);
 
-        assertThat(read()).isEqualTo(Map.of(setting, data, "ssl.key.password", name));
-    }
-
-    @Test
-    void aCommentInAnotherEncodingHidesNoData() throws IOException {
-        String data = data("café");
-        append("log.dirs=" + data + "\n", StandardCharsets.UTF_8);
-        append("# Größe\n", StandardCharsets.ISO_8859_1);
-
-        assertThat(read()).containsEntry("log.dirs", data);
-    }
-
-    @Test
-    void dataUnderBothReadingsAreRefused() throws IOException {
-        String ofKafka = data("cafÃ©");
-        append("log.dirs=" + data("café"), StandardCharsets.UTF_8);
-
-        assertThatThrownBy(() -> BrokerConfig.load(file(), Map.of()))
-                .hasMessageContainingAll(ofKafka, "café", "Both hold data");
+        assertThatThrownBy(this::read).hasMessageContaining("line 1 ").message().doesNotContain("tide", "20ac", "0082");
     }
 
     @ParameterizedTest
@@ -99,13 +106,6 @@ class SettingsFileTest {
             })
     void aSlipIsRefusedByTheNameOfItsSetting(String name, String value) {
         assertThatThrownBy(() -> BrokerConfig.load(null, Map.of(name, value))).hasMessageStartingWith(name);
-    }
-
-    private String data(String name) throws IOException {
-        assumeTrue("UTF-8".equals(System.getProperty("sun.jnu.encoding")), "file names are ASCII in this locale");
-        Path data = Files.createDirectory(directory.resolve(name));
-        Files.createFile(data.resolve("meta.properties"));
-        return data.toString();
     }
 
     private Path file() {

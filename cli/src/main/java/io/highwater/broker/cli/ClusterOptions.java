@@ -52,13 +52,12 @@ final class ClusterOptions {
                 !client.namesCluster(),
                 command.name.split(" ", -1)[0] + " needs --bootstrap-server, because " + file.value()
                         + " has no bootstrap.servers");
-        return client.withAcceptedLogin();
+        return client;
     }
 
     /** @param changes whether the command changes something, and so must not choose between two local clusters */
     ClusterConnection namedOrLocal(boolean changes, Map<String, String> settings) throws WrongUsageException {
         ClusterConnection client = client(settings);
-        return (client.namesCluster() ? client : client.at(command.otherwise.choose(changes, file.isGiven())))
-                .withAcceptedLogin();
+        return client.namesCluster() ? client : client.at(command.otherwise.choose(changes, file.isGiven()));
     }
 }

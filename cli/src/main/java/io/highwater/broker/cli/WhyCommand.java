@@ -65,14 +65,12 @@ final class WhyCommand extends Command {
     @Override
     int run() throws WrongUsageException, InterruptedException {
         String url = givenUrl.value();
-        ClusterConnection client =
-                url == null ? cluster.client(Map.of()).withAcceptedLogin() : cluster.client(Map.of());
+        ClusterConnection client = cluster.client(Map.of());
         if (url == null && !client.namesCluster()) {
             if (LocalPorts.listens(DEFAULT_PORT)) {
                 shell.note("using " + DEFAULT_URL + " (the default address)");
             } else if (!otherwise.running().isEmpty()) {
-                client = client.at(otherwise.choose(false, cluster.file.isGiven()))
-                        .withAcceptedLogin();
+                client = client.at(otherwise.choose(false, cluster.file.isGiven()));
             }
         }
         if (page.isGiven()) {

@@ -17,7 +17,6 @@ import java.io.PipedInputStream;
 import java.io.PipedOutputStream;
 import java.io.PrintStream;
 import java.io.SequenceInputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -120,7 +119,7 @@ class ProduceConsumeIT {
             {"topic":"dead","partition":5,"offset":9,"timestamp":7,"transaction":"COMMITTED","key":"","value":null,\
             "headers":[{"key":{"base64":"aA=="},"value":null},{"key":"h","value":{"base64":"/w=="}}]}
             {"transaction":"ABORTED","value":"declined"}
-            """, StandardCharsets.UTF_16);
+            """);
 
         CommandRun run = CommandRun.of(
                 "produce", topic, file.toString(), "--json", "--bootstrap-server", cluster.bootstrapServers());

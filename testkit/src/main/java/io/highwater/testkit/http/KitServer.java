@@ -2,7 +2,7 @@ package io.highwater.testkit.http;
 
 import io.highwater.broker.boot.Reason;
 import io.highwater.broker.boot.StartRefusedException;
-import io.highwater.broker.config.TextEncodings;
+import io.highwater.broker.config.Utf8Lines;
 import io.highwater.broker.observe.http.Json;
 import io.highwater.broker.thread.Threads;
 import io.highwater.controlplane.Hosts;
@@ -13,8 +13,6 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.file.FileSystemOptions;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
-import java.io.BufferedReader;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -28,7 +26,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -199,10 +196,10 @@ final class KitServer implements AutoCloseable {
 
     /** A body may be a file that an editor has saved. */
     private static String text(Buffer body) {
-        try (BufferedReader text = TextEncodings.lines(new ByteArrayInputStream(body.getBytes()))) {
-            return text.lines().collect(Collectors.joining("\n"));
-        } catch (IOException | UncheckedIOException e) {
-            throw new IllegalArgumentException("the body is neither UTF-8 nor UTF-16", e);
+        try {
+            return Utf8Lines.decode(body.getBytes()).replaceFirst("^\ufeff", "");
+        } catch (IOException e) {
+            throw new IllegalArgumentException("cannot read the body: " + e.getMessage(), e);
         }
     }
 }

@@ -7,12 +7,10 @@ import static org.apache.kafka.common.config.SaslConfigs.SASL_JAAS_CONFIG;
 
 import io.highwater.broker.boot.Reason;
 import io.highwater.broker.boot.StartRefusedException;
-import io.highwater.broker.config.InvalidSettingException;
 import io.highwater.broker.config.SettingsFile;
 import io.highwater.controlplane.Hosts;
 import io.highwater.coordination.history.Phrases;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
@@ -29,7 +27,6 @@ import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.admin.DescribeClusterResult;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Node;
-import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
@@ -96,7 +93,7 @@ public final class ClusterConnection {
         }
         try {
             return new ClusterConnection(file == null ? overrides : SettingsFile.read(file, overrides));
-        } catch (IOException | InvalidSettingException e) {
+        } catch (IOException e) {
             throw new StartRefusedException("cannot read " + file + ": " + Reason.of(e), e);
         } catch (KafkaException e) {
             throw new StartRefusedException(
@@ -113,22 +110,6 @@ public final class ClusterConnection {
     /** The same settings for this address. */
     public ClusterConnection at(String servers) {
         return with(BOOTSTRAP_SERVERS_CONFIG, servers);
-    }
-
-    /**
-     * The connection with the password that the cluster accepts. Kafka's tools read a file as Latin-1, so in a file in
-     * UTF-8 they see another password than we do. Only then this tries a login.
-     */
-    public ClusterConnection withAcceptedLogin() {
-        Password login = config.getPassword(SASL_JAAS_CONFIG);
-        if (login == null
-                || StandardCharsets.US_ASCII.newEncoder().canEncode(login.value())
-                || !new ConnectionTrial(this).refusesLogin()) {
-            return this;
-        }
-        return with(
-                SASL_JAAS_CONFIG,
-                new String(login.value().getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1));
     }
 
     /** The bootstrap servers, separated by commas. */

@@ -12,7 +12,6 @@ import java.util.Objects;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.MismatchedEndpointTypeException;
-import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
@@ -33,21 +32,6 @@ record ConnectionTrial(ClusterConnection connection) {
         return advertised.isEmpty() || askAny(advertised, failures) != null
                 ? null
                 : "it answers, but not at the addresses of its advertised.listeners: " + String.join("; ", failures);
-    }
-
-    /** Whether the first bootstrap server that answers refuses the user or password. */
-    boolean refusesLogin() {
-        for (Node server : bootstrapServers()) {
-            try {
-                var unused = clusterOf(server);
-                return false;
-            } catch (IOException | KafkaException e) {
-                if (e instanceof SaslAuthenticationException) {
-                    return true;
-                }
-            }
-        }
-        return false;
     }
 
     /** The brokers that the first to answer knows; null if none answers. */

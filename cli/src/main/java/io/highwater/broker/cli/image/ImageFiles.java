@@ -2,6 +2,7 @@ package io.highwater.broker.cli.image;
 
 import io.highwater.broker.config.InvalidSettingException;
 import io.highwater.broker.config.SettingsFile;
+import io.highwater.broker.config.Utf8Lines;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -93,8 +94,25 @@ record ImageFiles(Path root, Path mountedConfig) {
      * @param variable that names the file, for the refusal
      */
     static String content(String variable, Path file) {
+        return withoutLineEnds(bytes(variable, file));
+    }
+
+    /** The same for a file that is one value, such as a password, in which every character counts. */
+    static String value(String variable, Path file) {
+        byte[] bytes = bytes(variable, file);
+        try {
+            if (Utf8Lines.decode(bytes).startsWith("\ufeff")) {
+                throw new IOException("it begins with a byte order mark; save it as UTF-8 without one");
+            }
+        } catch (IOException e) {
+            throw new InvalidSettingException(variable, variable + ": cannot read " + file + ": " + e.getMessage());
+        }
+        return withoutLineEnds(bytes);
+    }
+
+    private static byte[] bytes(String variable, Path file) {
         try (InputStream in = Files.newInputStream(file)) {
-            return withoutLineEnds(in.readNBytes(MAX_BYTES));
+            return in.readNBytes(MAX_BYTES);
         } catch (IOException e) {
             throw new InvalidSettingException(
                     variable,

@@ -27,8 +27,6 @@ public final class ImageSettings {
     private static final String ADVERTISED = "KAFKA_ADVERTISED_LISTENERS";
     private static final String LOG_DIRS = "log.dirs";
     private static final String METADATA_DIR = "metadata.log.dir";
-    private static final Map<String, String> DIRECTORY_VARIABLES =
-            Map.of(LOG_DIRS, "KAFKA_LOG_DIRS", "log.dir", "KAFKA_LOG_DIR", METADATA_DIR, "KAFKA_METADATA_LOG_DIR");
 
     /** What the settings are for. */
     public enum Purpose {
@@ -129,16 +127,9 @@ public final class ImageSettings {
         return (file == null ? "" : file + " and ") + "the container's variables";
     }
 
-    /** The directories that the variables name decide in which encoding the file is read. */
-    private Map<String, String> read(Path mounted) {
-        Map<String, String> directories = new HashMap<>();
-        DIRECTORY_VARIABLES.forEach((setting, variable) -> {
-            if (variables.has(variable)) {
-                directories.put(setting, valueOf(variable, variables.get(variable)));
-            }
-        });
+    private static Map<String, String> read(Path mounted) {
         try {
-            return SettingsFile.read(mounted, directories);
+            return SettingsFile.read(mounted, Map.of());
         } catch (IOException e) {
             throw new InvalidSettingException(
                     mounted.toString(),
@@ -192,7 +183,7 @@ public final class ImageSettings {
             variable += "_CREDENTIALS";
             if (variables.has(variable) && (hasTls || Files.isReadable(secret(variable)))) {
                 settings.set(
-                        "ssl." + part + ".password", valueOf(variable, ImageFiles.content(variable, secret(variable))));
+                        "ssl." + part + ".password", valueOf(variable, ImageFiles.value(variable, secret(variable))));
             } else {
                 variables.nameIgnored(variable, "its file cannot be read, and no listener uses TLS");
             }

@@ -172,7 +172,7 @@ final class ImageVariables {
         String plain = without(variable, FILE);
         if (!plain.equals(variable)
                 && (isOfBitnami(plain) || MAY_HAVE_FILE.matcher(plain).matches())) {
-            variables.put(plain, ImageFiles.content(variable, Path.of(get(variable))));
+            variables.put(plain, ImageFiles.value(variable, Path.of(get(variable))));
             variables.remove(variable);
         } else if (variable.endsWith(COMMAND) && isOfBitnami(variable)) {
             variables.put(

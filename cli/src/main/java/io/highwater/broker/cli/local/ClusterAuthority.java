@@ -2,6 +2,7 @@ package io.highwater.broker.cli.local;
 
 import io.highwater.broker.boot.Reason;
 import io.highwater.broker.boot.StartRefusedException;
+import io.highwater.broker.config.SettingsFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
@@ -84,7 +85,10 @@ public final class ClusterAuthority {
             ssl.keystore.location=%s
             ssl.keystore.password=%s
             """.formatted(
-                        folder.bootstrapServers(), escaped(file("ca.pem")), escaped(store), password()));
+                        folder.bootstrapServers(),
+                        SettingsFile.escaped(file("ca.pem").toString()),
+                        SettingsFile.escaped(store.toString()),
+                        password()));
     }
 
     public void printUser(String name, PrintStream out) throws IOException {
@@ -144,15 +148,6 @@ public final class ClusterAuthority {
                     + run.output().strip());
         }
         return run.output();
-    }
-
-    /** Kafka's tools read settings as ISO 8859-1, with the backslash as an escape. */
-    private static String escaped(Path path) {
-        return path.toString()
-                .replace("\\", "\\\\")
-                .chars()
-                .mapToObj(each -> each < 0x80 ? Character.toString(each) : "\\u%04x".formatted(each))
-                .collect(Collectors.joining());
     }
 
     private Path file(String name) {

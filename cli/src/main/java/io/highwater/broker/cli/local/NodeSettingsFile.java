@@ -1,9 +1,12 @@
 package io.highwater.broker.cli.local;
 
+import io.highwater.broker.config.SettingsFile;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 
 /** Writes the first server.properties of a node. */
@@ -24,8 +27,16 @@ final class NodeSettingsFile {
             text.append(secure(new ClusterAuthority(folder).password()));
             ClusterAuthority.restrict(Files.createFile(file), "rw-------");
         }
-        further.forEach(line -> text.append(line).append('\n'));
+        further.forEach(line -> text.append(inAscii(line)));
         Files.writeString(file, text);
+    }
+
+    private static String inAscii(String line) {
+        if (StandardCharsets.US_ASCII.newEncoder().canEncode(line)) {
+            return line + "\n";
+        }
+        String[] pair = line.split("=", 2);
+        return SettingsFile.write(Map.of(pair[0].strip(), SettingsFile.value(pair[0], pair[1])));
     }
 
     private static String usual(ClusterFolder folder, int id) {

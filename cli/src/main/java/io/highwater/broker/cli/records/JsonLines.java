@@ -69,7 +69,7 @@ final class JsonLines {
         }
     }
 
-    /** The line means the same either way, but only ASCII is the same in each code page. */
+    /** The line means the same either way, but only ASCII survives the code page of a pipe in PowerShell. */
     static String write(ConsumerRecord<byte[], byte[]> record, boolean inAscii) {
         ObjectNode line = MAPPER.createObjectNode()
                 .put("topic", record.topic())

@@ -71,8 +71,7 @@ public record LineFormat(boolean isJson, @Nullable String separator) {
             printPart(record.key(), out, isTerminal);
             out.writeBytes(separator.getBytes(UTF_8));
         }
-        boolean inAscii = Shell.RECODES_OUTPUT && !isTerminal;
-        printPart(isJson ? JsonLines.write(record, inAscii).getBytes(UTF_8) : record.value(), out, isTerminal);
+        printPart(isJson ? JsonLines.write(record, !isTerminal).getBytes(UTF_8) : record.value(), out, isTerminal);
         out.write('\n');
     }
 

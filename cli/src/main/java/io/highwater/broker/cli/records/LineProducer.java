@@ -2,10 +2,9 @@ package io.highwater.broker.cli.records;
 
 import io.highwater.broker.boot.Reason;
 import io.highwater.broker.boot.StartRefusedException;
-import io.highwater.broker.config.TextEncodings;
+import io.highwater.broker.config.Utf8Lines;
 import io.highwater.broker.thread.Threads;
 import io.highwater.coordination.history.Phrases;
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.HashSet;
@@ -138,8 +137,9 @@ public final class LineProducer {
                 send(1, options.apply(LineRecord.of("", value)), producer);
                 return;
             }
-            BufferedReader lines = TextEncodings.lines(input, MAX_CHARS_PER_BYTE * maxBytes);
-            for (String line = lines.readLine(); line != null && end.getCount() > 0; line = lines.readLine()) {
+            input.limitLines(MAX_CHARS_PER_BYTE * maxBytes);
+            Utf8Lines lines = new Utf8Lines(input);
+            for (String line = lines.next(); line != null && end.getCount() > 0; line = lines.next()) {
                 String doubt = number == 1 && !format.isJson() ? JsonLines.doubtAsValue(line) : null;
                 if (doubt != null) {
                     shell.note("line 1" + doubt);

@@ -1,7 +1,6 @@
 package io.highwater.broker.cli.records;
 
 import io.highwater.coordination.history.Phrases;
-import io.highwater.storage.system.FileRules;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
@@ -18,12 +17,6 @@ import java.util.function.Consumer;
 public record Shell(InputStream in, PrintStream out, PrintStream err, String terminals, Consumer<Runnable> onSignal) {
     /** The exit code of work that a signal has cut short. */
     static final int INTERRUPTED = 130;
-
-    /**
-     * Whether a pipe or file may get the output through a code page. PowerShell does that, and sets this variable on each
-     * system. Other shells pass bytes on, and there {@code grep} must find letters as they are.
-     */
-    static final boolean RECODES_OUTPUT = FileRules.OF_WINDOWS || System.getenv("PSModulePath") != null;
 
     private static final int FILE_TYPE = 0xf000;
     private static final int PIPE = 0x1000;

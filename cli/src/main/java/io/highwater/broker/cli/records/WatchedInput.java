@@ -20,7 +20,8 @@ final class WatchedInput extends FilterInputStream {
     private byte last;
     private boolean hasLoneReturn;
     private boolean hasLineFeed;
-    private boolean hasZero;
+    private long lineBytes;
+    private long maxLineBytes = Long.MAX_VALUE;
 
     /** @param hasWriter false for a regular file, whose end no signal can cause */
     WatchedInput(InputStream in, boolean hasWriter, boolean isWhole) {
@@ -30,15 +31,29 @@ final class WatchedInput extends FilterInputStream {
         this.awaitsRest = isWhole;
     }
 
+    /** A longer line fails, so that it cannot fill the heap. */
+    void limitLines(long maxBytes) {
+        maxLineBytes = maxBytes;
+    }
+
+    /** So a reader hands out the lines that it has before it reads on, which may fail. */
+    @Override
+    public int available() {
+        return 0;
+    }
+
     /** Reports an end within a record only after the time that a signal may take. */
     @Override
     public int read(byte[] bytes, int offset, int length) throws IOException {
+        if (lineBytes > maxLineBytes) {
+            throw new IOException("it has no line end within " + maxLineBytes + " bytes");
+        }
         int count = in.read(bytes, offset, length);
         for (int at = offset; at < offset + count; at++) {
             hasLoneReturn |= last == '\r' && bytes[at] != '\n';
             last = bytes[at];
             hasLineFeed |= last == '\n';
-            hasZero |= last == 0;
+            lineBytes = last == '\n' || last == '\r' ? 0 : lineBytes + 1;
         }
         if (count > 0) {
             awaitsRest = isWhole || last != '\n';
@@ -50,8 +65,8 @@ final class WatchedInput extends FilterInputStream {
         return count;
     }
 
-    /** Whether a CR has ended a line, although other lines end in LF. In UTF-16, that byte may be half of a letter. */
+    /** Whether a CR has ended a line, although other lines end in LF. */
     boolean hasStrayReturn() {
-        return hasLoneReturn && hasLineFeed && !hasZero;
+        return hasLoneReturn && hasLineFeed;
     }
 }

@@ -85,13 +85,27 @@ class ImageSettingsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void aMountedFileNamesItsDataInAnyEncoding(Charset encoding) throws IOException {
+    @CsvSource({
+        "UTF-8, '\ufeffa', byte order mark",
+        "UTF-16LE, a, UTF-16",
+        "UTF-16, a, UTF-16",
+        "ISO-8859-1, ü, Latin-1"
+    })
+    void aPasswordFileIsOnlyReadAsUtf8(Charset encoding, String password, String cause) throws IOException {
+        Path file = Files.writeString(container.write("password", ""), password, encoding);
+
+        assertThatThrownBy(() -> ImageFiles.value("PASSWORD_FILE", file))
+                .hasMessageContainingAll("PASSWORD_FILE", file.toString(), cause);
+        assertThat(ImageFiles.value("PASSWORD_FILE", Files.writeString(file, "bür\n")))
+                .isEqualTo("bür");
+    }
+
+    @Test
+    void aMountedFileOfAnEditorOnWindowsNamesItsData() throws IOException {
         container.write("old/meta.properties", "cluster.id=stored\n");
         Files.writeString(
                 container.write(MOUNTED, ""),
-                "\ufefflog.dirs : %1$s/new, %1$s/old\r\nbroker.rack=a\r\n".formatted(root),
-                encoding);
+                "\ufefflog.dirs : %1$s/new, %1$s/old\r\nbroker.rack=a\r\n".formatted(root));
 
         assertThat(run(VOTERS))
                 .contains("broker.rack=a", "node.id=0", "highwater.cluster.id=stored")

@@ -2,6 +2,7 @@ package io.highwater.broker.cli.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.broker.config.SettingsFile;
 import java.io.File;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -10,6 +11,7 @@ import java.nio.file.Path;
 import java.security.KeyStore;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Properties;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Tag;
@@ -44,6 +46,16 @@ class ClusterFolderTest {
                 .contains("\nlog.dirs=data\n", "\nmin.insync.replicas=2\n", "\nhighwater.http.port=9104\n")
                 .endsWith("\na=b\n")
                 .doesNotContain("a,b");
+    }
+
+    @Test
+    void aSettingOfTheCommandLineKeepsItsAccents() throws IOException {
+        ClusterFolder folder = ClusterFolder.create(directory.resolve("a"), 1, 9092, "secure=no");
+
+        NodeSettingsFile.writeIfMissing(folder, 1, List.of("log.dirs=/my projécts/注文=1"));
+
+        assertThat(SettingsFile.read(folder.node(1).resolve("server.properties"), Map.of()))
+                .containsEntry("log.dirs", "/my projécts/注文=1");
     }
 
     @ParameterizedTest

@@ -3,8 +3,7 @@ package io.highwater.broker.cli.records;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.highwater.broker.config.TextEncodings;
-import java.io.BufferedReader;
+import io.highwater.broker.config.Utf8Lines;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -23,7 +22,9 @@ class LineFormatTest {
     void aLossIsNamedExactlyIfTheLineReadsBackAsAnotherRecord(boolean isJson, String separator) {
         LineFormat format = new LineFormat(isJson, separator);
         List<byte[]> parts = new ArrayList<>(Arrays.asList(null, new byte[] {-1}));
-        Stream.of("", "ü", "a\nb", "a\r", "\r\n", "a\tb", "a::b", "a:", ":a", " ", "\ufeffa", "a\ufeff", "\u2028")
+        Stream.of(
+                        "", "ü", "a\nb", "a\r", "\r\n", "a\tb", "a::b", "a:", ":a", " ", "\ufeffa", "a\ufeff", "\u2028",
+                        "a\0")
                 .forEach(text -> parts.add(text.getBytes(UTF_8)));
         for (byte[] key : parts) {
             for (byte[] value : parts) {
@@ -44,12 +45,13 @@ class LineFormatTest {
     private static boolean readsBack(LineFormat format, ConsumerRecord<byte[], byte[]> record) {
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
         format.print(record, new PrintStream(printed, true, UTF_8), false);
-        try (BufferedReader lines = TextEncodings.lines(new ByteArrayInputStream(printed.toByteArray()))) {
-            String line = lines.readLine();
+        Utf8Lines lines = new Utf8Lines(new ByteArrayInputStream(printed.toByteArray()));
+        try {
+            String line = lines.next();
             LineRecord read = format.read(line);
             boolean hasOnlyValues = !format.isJson() && format.separator() == null;
             return format.hasRecord(line)
-                    && lines.readLine() == null
+                    && lines.next() == null
                     && Arrays.equals(read.value(), record.value())
                     && (hasOnlyValues
                             || (Arrays.equals(read.key(), record.key())
