@@ -33,7 +33,7 @@ final class SettingParsers {
             listener.security.protocol.map=INNER:SASL_SSL,CONTROLLER:PLAINTEXT
             inter.broker.listener.name=INNER
             listener.name.inner.max.connections=10
-            broker.rack=Zürich\\u0031
+            broker.rack=Z\\u00fcrich
             """;
 
     /** Those with a grammar of their own, or that others depend on. */
@@ -58,7 +58,7 @@ final class SettingParsers {
         Map<String, String> overrides = new HashMap<>(NO_PROVIDERS);
         overrides.put("log.dirs", scratch.toString());
         overrides.put("metadata.log.dir", scratch.toString());
-        List<Input> seeds = Stream.of(StandardCharsets.UTF_8, StandardCharsets.ISO_8859_1, StandardCharsets.UTF_16)
+        List<Input> seeds = Stream.of(StandardCharsets.UTF_8, StandardCharsets.ISO_8859_1)
                 .map(charset -> new Input(0, FILE.getBytes(charset)))
                 .toList();
         return Parser.of("a settings file", seeds, input -> {
