@@ -46,6 +46,11 @@
       <groupId>io.highwater</groupId>
       <artifactId>harness</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.highwater</groupId>
+      <artifactId>wire</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <profiles>

@@ -49,6 +49,7 @@ public final class BenchmarkMain {
                 options.sections()
                         .forEach(section -> section.scenarios()
                                 .forEach(scenario -> System.out.println(section.name() + "/" + scenario.name())));
+                options.costs().rows().forEach(row -> System.out.println(CostsSection.scenario(row)));
                 System.out.println(TestKitSection.NAME);
                 options.outages().rows().forEach(row -> System.out.println(OutagesSection.scenario(row)));
                 return;
@@ -119,6 +120,15 @@ public final class BenchmarkMain {
                     () -> options.withBaseline() == options.withHighwater()
                             ? runner.run(section)
                             : runner.runOne(section, options.withBaseline()));
+        }
+        if (!options.costs().rows().isEmpty()) {
+            SectionRunner runner = runner(CostsSection.NAME, place, logs, baseline, highwater);
+            attempt(
+                    CostsSection.NAME,
+                    options.command(options.costs().words()),
+                    runner.workspace().fileSystem(),
+                    runner,
+                    () -> options.costs().run(runner, options.withBaseline(), options.withHighwater()));
         }
         double length = options.factors().length();
         if (options.withTestKit()) {

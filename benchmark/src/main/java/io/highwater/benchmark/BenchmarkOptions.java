@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 record BenchmarkOptions(
         Sections factors,
         List<Section> sections,
+        CostsSection costs,
         boolean withTestKit,
         boolean withBaseline,
         boolean withHighwater,
@@ -95,6 +96,7 @@ record BenchmarkOptions(
             return new BenchmarkOptions(
                     factors,
                     sections,
+                    CostsSection.of(names, factors),
                     names.contains(TestKitSection.NAME),
                     !"highwater".equals(given.valueOf("product")),
                     !"kafka".equals(given.valueOf("product")),
@@ -137,6 +139,7 @@ record BenchmarkOptions(
 
     private static List<Section> choose(List<Section> all, List<String> names) {
         List<String> known = new ArrayList<>(OutagesSection.names());
+        known.addAll(CostsSection.names());
         known.add(TestKitSection.NAME);
         List<Section> chosen = new ArrayList<>();
         for (Section section : all) {

@@ -47,6 +47,18 @@ class BenchmarkOptionsTest {
     }
 
     @Test
+    void theCostsAreUsualAndTheirRowsAreChosenByName() throws IOException {
+        BenchmarkOptions two = parse("costs/compaction", "costs/commit");
+
+        assertThat(List.of(parse(), parse("costs")))
+                .allMatch(all -> all.costs().words().equals("costs"));
+        assertThat(parse("tls").costs().rows()).isEmpty();
+        assertThat(two.costs().words()).isEqualTo("costs/commit costs/compaction");
+        assertThat(two.sections()).isEmpty();
+        assertThat(Files.readString(Path.of("../docs/reference/figures.md"))).contains("<!--benchmark:costs-->");
+    }
+
+    @Test
     void oneProductCanBeChosen() {
         BenchmarkOptions kafka = parse("--product", "kafka", "outages");
         BenchmarkOptions highwater = parse("--product", "highwater", "outages");

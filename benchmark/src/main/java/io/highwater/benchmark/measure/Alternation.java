@@ -32,7 +32,8 @@ public record Alternation(int warmUpRounds, double warmUpSeconds, int rounds, do
         return run(List.of(highwater), listener).get(0);
     }
 
-    private List<List<Turn>> run(List<Callable<Turn>> clusters, RoundListener listener) throws Exception {
+    /** The measured turns of each of the clusters. */
+    public List<List<Turn>> run(List<Callable<Turn>> clusters, RoundListener listener) throws Exception {
         phase(true, clusters, listener);
         List<List<Turn>> turns = phase(false, clusters, listener);
         int max = warmUpSeconds > 0 ? maxMeasurements : 1;

@@ -52,7 +52,10 @@ public record ClusterPlan(
     /** The ports that a cluster of three nodes takes. */
     public static final int PORTS = 9;
 
-    static final String HOST = "127.0.0.1";
+    public static final String HOST = "127.0.0.1";
+
+    /** In a value of {@link #more}, stands for the directory of each node. */
+    public static final String DATA = "{data}";
 
     /** For clients, the controller, and HTTP. */
     private static final int PORTS_PER_NODE = 3;
@@ -119,7 +122,7 @@ public record ClusterPlan(
         // Deleted topics free their space at once, not after a minute.
         settings.put("log.segment.delete.delay.ms", 100);
         settings.put("log.initial.task.delay.ms", 100);
-        settings.putAll(more);
+        more.forEach((name, value) -> settings.put(name, value.toString().replace(DATA, data.toString())));
         if (tls) {
             settings.putAll(keys("keystore", keyStore));
             settings.putAll(keys("truststore", keyStore));

@@ -224,6 +224,15 @@ public final class MeasuredCluster implements AutoCloseable {
         return new Stopwatch(nodes.stream().map(MeasuredNode::pid).toList());
     }
 
+    /** All CPU time of the nodes so far, in steps of 10 ms. */
+    public double cpuSeconds() throws IOException {
+        double seconds = 0;
+        for (MeasuredNode node : nodes) {
+            seconds += ProcFiles.cpuSeconds(node.pid());
+        }
+        return seconds;
+    }
+
     public double memoryMiB() throws IOException {
         double bytes = 0;
         for (MeasuredNode node : nodes) {

@@ -230,8 +230,18 @@ public final class MeasuredNode {
         return product.start().get(0);
     }
 
+    /** For clients. */
+    public int port() {
+        return port;
+    }
+
     public Socket connect() throws IOException {
-        Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
+        return connect(port);
+    }
+
+    /** To another of its listeners. */
+    public Socket connect(int listenerPort) throws IOException {
+        Socket socket = new Socket(InetAddress.getLoopbackAddress(), listenerPort);
         socket.setSoTimeout(Poll.MAX_SECONDS * 1000);
         socket.setTcpNoDelay(true);
         return socket;

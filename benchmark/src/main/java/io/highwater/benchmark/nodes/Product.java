@@ -45,7 +45,7 @@ public record Product(String name, List<String> format, List<String> start) {
     }
 
     /** This product with more words before both commands. */
-    Product after(List<String> words) {
+    public Product after(List<String> words) {
         return new Product(
                 name,
                 Stream.concat(words.stream(), format.stream()).toList(),

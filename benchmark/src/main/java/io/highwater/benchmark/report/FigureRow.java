@@ -77,11 +77,12 @@ public record FigureRow(String scenario, String figure, String baseline, String 
         return " (" + factor(low) + "–" + factor(high) + ")";
     }
 
-    private static String cell(double value, List<Turn> turns) {
+    /** With the mark of turns that were not warm. */
+    public static String cell(double value, List<Turn> turns) {
         return number(value) + (value == 0 || Turn.areWarm(turns) ? "" : NOT_WARM);
     }
 
-    private static String factor(double ratio) {
+    public static String factor(double ratio) {
         return ratio >= 1 ? number(ratio) : String.format(Locale.ROOT, "%.2g", ratio);
     }
 }
