@@ -121,7 +121,7 @@ class ArchitectureTest {
         String atStart = "LogLoader|DamageAtStart|LeaderEpochRepair|LogLifecycle";
         String ofOwner =
                 "PartitionLog|LogWriter|WritePreparation|LogTruncation|LogRetention|RetentionPolicy|FutureTimestamps|LogInvariants";
-        Set<String> returnSegments = Set.of("first", "active", "all", "from", "floor", "higher");
+        Set<String> returnSegments = Set.of("first", "active", "all", "from", "floor", "higher", "higherWithAborted");
         check(noClasses()
                 .that()
                 .haveNameNotMatching(ROOT + "storage.log.(LogView|SegmentList|" + atStart + "|" + ofOwner + ")")

@@ -1,6 +1,7 @@
 package io.highwater.broker.partition;
 
 import io.highwater.broker.time.Deadlines;
+import io.highwater.storage.log.AvailableBytes;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -150,6 +151,7 @@ public final class DelayedFetch extends Deadlines.Deadline {
         private final Isolation isolation;
         private final int maxBytes;
         private final long knownHighWatermark;
+        private final @Nullable AvailableBytes counter;
         private final AtomicBoolean awaitsReader = new AtomicBoolean();
         private volatile int countedBytes;
 
@@ -174,6 +176,7 @@ public final class DelayedFetch extends Deadlines.Deadline {
             this.isolation = isolation;
             this.maxBytes = maxBytes;
             this.knownHighWatermark = knownHighWatermark;
+            this.counter = minBytes <= 1 ? null : partition.log().availableFrom(fetchOffset);
         }
 
         boolean hasNewRole() {
@@ -191,9 +194,9 @@ public final class DelayedFetch extends Deadlines.Deadline {
 
         private void check(boolean mayWait) {
             if (!done.get()) {
-                int bytes = partition.reads().availableBytes(fetchOffset, isolation, maxBytes, minBytes <= 1, mayWait);
-                count(bytes == PartitionReads.COLD ? 1 : bytes);
-                if (bytes == PartitionReads.COLD && !awaitsReader.getAndSet(true)) {
+                int bytes = partition.reads().availableBytes(fetchOffset, isolation, maxBytes, counter, mayWait);
+                count(bytes == AvailableBytes.COLD ? 1 : bytes);
+                if (bytes == AvailableBytes.COLD && !awaitsReader.getAndSet(true)) {
                     partition.onReader(Executors.callable(this::checkCold)).onFailure(refused -> wake());
                 }
                 answerIfEnough(this);

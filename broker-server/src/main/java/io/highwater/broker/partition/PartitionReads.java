@@ -6,6 +6,7 @@ import io.highwater.replication.Refusal;
 import io.highwater.storage.codec.CodecUnavailableException;
 import io.highwater.storage.damage.Damage;
 import io.highwater.storage.damage.DamagedReadException;
+import io.highwater.storage.log.AvailableBytes;
 import io.highwater.storage.log.LogTiering;
 import io.highwater.storage.log.LogView;
 import io.highwater.storage.log.SharedLog;
@@ -30,12 +31,6 @@ import org.jspecify.annotations.Nullable;
  * Any thread. Hot: {@link #fetch}, {@link #availableBytes}.
  */
 public final class PartitionReads {
-    /** More than any fetch asks for, so that a waiting one reads again. */
-    private static final int PLENTY = Integer.MAX_VALUE;
-
-    /** There are some bytes, but counting them may wait for the disk. */
-    static final int COLD = -1;
-
     private static final int MAX_TAIL_BATCHES = 64;
     private static final LogSlice NOTHING = LogSlice.empty(-1, -1, -1);
 
@@ -198,40 +193,20 @@ public final class PartitionReads {
         return fetchOffset < state.lastStableOffset() ? log.abortSearchSteps(fetchOffset, enough) : 0;
     }
 
-    /**
-     * How many bytes a fetch would get; with {@code any}, 1 means any number. A large number if it would get an error.
-     *
-     * @param mayWait whether this thread may wait for the disk; if not, the result may be {@link #COLD}
-     */
-    int availableBytes(long fetchOffset, Isolation isolation, int maxBytes, boolean any, boolean mayWait) {
+    /** See {@link AvailableBytes#below}. Without a {@code counter}, 1 means any number. */
+    int availableBytes(
+            long fetchOffset, Isolation isolation, int maxBytes, @Nullable AvailableBytes counter, boolean mayWait) {
         long bound = bound(isolation);
-        if (state.gone() != Errors.NONE) {
-            return PLENTY;
+        if (state.gone() != Errors.NONE || (fetchOffset >= bound && fetchOffset > log.logEndOffset())) {
+            return AvailableBytes.PLENTY;
         }
-        if (fetchOffset >= bound) {
-            return fetchOffset > log.logEndOffset() ? PLENTY : 0;
-        }
-        if (isDamagedAt(fetchOffset, isolation)) {
+        if (fetchOffset < bound && isDamagedAt(fetchOffset, isolation)) {
             return 0;
         }
-        if (any) {
-            return 1;
+        if (counter == null) {
+            return fetchOffset < bound ? 1 : 0;
         }
-        if (!mayWait && !log.isHot(fetchOffset)) {
-            return COLD;
-        }
-        try {
-            LogSlice slice = log.read(fetchOffset, maxBytes, bound, true);
-            if (slice == null) {
-                return PLENTY;
-            }
-            slice.release();
-            // A response has records of one segment only, so if there is a later segment, waiting brings no more.
-            boolean isAll = !slice.isEmpty() && slice.segmentBaseOffset() < log.segmentBaseOffset(bound);
-            return isAll ? PLENTY : slice.sizeBytes();
-        } catch (IOException | KafkaStorageException e) {
-            return PLENTY;
-        }
+        return fetchOffset < log.localStartOffset() ? AvailableBytes.PLENTY : counter.below(bound, maxBytes, mayWait);
     }
 
     /**

@@ -159,24 +159,32 @@ class DelayedFetchTest {
     }
 
     @Test
-    void aReaderCountsTheBytesThatAreNoLongerHotAndTheFetchWaitsOn() throws Exception {
+    void aReaderFindsAFetchOffsetThatIsNoLongerHotAndAppendsNeedNoneAfterThat() throws Exception {
         Partition one = room.alone();
+        produce(one);
         produce(one);
         room.clock.advance(60_000);
         int batchBytes = Batches.of(room.clock.wallMs(), "a").sizeInBytes();
-        DelayedFetch fetch = new DelayedFetch(1, 2 * batchBytes, room.clock, expired -> ready.incrementAndGet());
+        CompletableFuture<Boolean> mayFind = new CompletableFuture<>();
+        one.onReader(mayFind::join);
+        DelayedFetch fetch = new DelayedFetch(1, 4 * batchBytes, room.clock, expired -> ready.incrementAndGet());
         fetch.watch(one, 0, Isolation.HIGH_WATERMARK, 1 << 20);
         fetch.park(500);
+        boolean wasIdle = fetch.isIdle();
+        mayFind.complete(true);
         assertThat(one.onReader(ready::get).await()).isZero();
         CompletableFuture<Boolean> readerIsFree = new CompletableFuture<>();
         one.onReader(readerIsFree::join);
 
         produce(one);
-        int beforeReader = ready.get();
+        int afterThree = ready.get();
+        produce(one);
+        int afterFour = ready.get();
         readerIsFree.complete(true);
 
-        assertThat(beforeReader).isZero();
-        assertThat(one.onReader(ready::get).await()).isOne();
+        assertThat(wasIdle).isFalse();
+        assertThat(afterThree).isZero();
+        assertThat(afterFour).isOne();
     }
 
     /** Records that nobody has told them of lie in the first partition, so that whoever looks there would come back. */

@@ -23,9 +23,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The reads and lookups of a {@link LogView}. Hot. */
 final class LogReader {
-    /** Passing a segment without aborts reads no file. */
-    private static final int SEGMENTS_PER_STEP = 16;
-
     private final LogState state;
     private final CheckedReads checked;
     private final RepeatedReads repeated = new RepeatedReads();
@@ -131,7 +128,9 @@ final class LogReader {
             throws IOException {
         checked.checkIndexed(start, end);
         List<AbortedTxn> found = new ArrayList<>();
-        for (SegmentLease segment = first; segment != null; segment = view.segmentAbove(segment.baseOffset())) {
+        for (SegmentLease segment = first;
+                segment != null;
+                segment = view.segmentWithAbortedAbove(segment.baseOffset())) {
             try {
                 if (segment.collectAborted(start, end, found)) {
                     break;
@@ -141,19 +140,6 @@ final class LogReader {
             }
         }
         return found;
-    }
-
-    /** See {@link SharedLog#abortSearchSteps}. */
-    long abortSearchSteps(long fetchOffset, long enough) {
-        long aborts = 0;
-        int passed = 0;
-        for (SegmentCondition segment = state.segments.conditionAt(fetchOffset);
-                segment != null && aborts + passed / SEGMENTS_PER_STEP < enough;
-                segment = state.segments.conditionAbove(segment.baseOffset())) {
-            aborts += segment.abortsFrom(fetchOffset);
-            passed++;
-        }
-        return aborts + passed / SEGMENTS_PER_STEP;
     }
 
     /** The offset behind the last whole batch of a slice, from the headers; -1 if it has none. */

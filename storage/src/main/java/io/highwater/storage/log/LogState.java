@@ -64,6 +64,9 @@ final class LogState {
     /** Whether a fetch has read from the log. Set before the read, so a truncation sees it or outdates the read. */
     volatile boolean wasServed;
 
+    /** For {@link AvailableBytes}: usually that of the high watermark. */
+    volatile AvailableBytes.@Nullable Position lastFoundPosition;
+
     /** The largest high watermark that the records of the log have had; a follower's can fall. For the owner. */
     long committedEndOffset;
 

@@ -180,6 +180,12 @@ public final class LogView implements LogOffsets {
         return moveTo(state.segments.higher(offset));
     }
 
+    /** As {@link #segmentAbove}, but passes those without aborted transactions, and takes no lease on them. */
+    @Nullable
+    SegmentLease segmentWithAbortedAbove(long offset) {
+        return moveTo(state.segments.higherWithAborted(offset));
+    }
+
     /** The last segment becomes part of the read's result, whose receiver must close it. */
     void keepSegment() {
         if (segment != null) {

@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * no file, and leases from a {@link LogView}. {@code ArchitectureTest} checks that.
  */
 final class SegmentList {
+    /** Passing a segment without aborts reads no file. */
+    private static final int SEGMENTS_PER_STEP = 16;
+
     private volatile Content content = new Content(new Segment[0], 0);
 
     /** One object, so that no reader sees a removal before it is counted. */
@@ -85,6 +88,34 @@ final class SegmentList {
     SegmentCondition conditionAbove(long baseOffset) {
         Segment segment = higher(baseOffset);
         return segment == null ? null : segment.condition();
+    }
+
+    /** The first segment behind the one at {@code baseOffset} that {@link Segment#mayHaveAborted}; null if none. */
+    @Nullable
+    Segment higherWithAborted(long baseOffset) {
+        Segment[] now = content.segments;
+        for (int at = floor(now, baseOffset) + 1; at < now.length; at++) {
+            if (now[at].mayHaveAborted()) {
+                return now[at];
+            }
+        }
+        return null;
+    }
+
+    /** See {@link SharedLog#abortSearchSteps}. */
+    long abortSearchSteps(long fetchOffset, long enough) {
+        Segment[] now = content.segments;
+        int first = floor(now, fetchOffset);
+        if (first < 0) {
+            return 0;
+        }
+        long steps = (now.length - first) / SEGMENTS_PER_STEP;
+        for (int at = first; at < now.length && steps < enough; at++) {
+            if (now[at].mayHaveAborted()) {
+                steps += now[at].condition().abortsFrom(fetchOffset);
+            }
+        }
+        return steps;
     }
 
     SegmentCondition activeCondition() {

@@ -265,7 +265,12 @@ public abstract sealed class SharedLog implements LogOffsets permits PartitionLo
      * counting at {@code enough}, and opens no file.
      */
     public long abortSearchSteps(long fetchOffset, long enough) {
-        return reads.abortSearchSteps(fetchOffset, enough);
+        return state.segments.abortSearchSteps(fetchOffset, enough);
+    }
+
+    /** For a fetch that waits at this offset. */
+    public AvailableBytes availableFrom(long fetchOffset) {
+        return new AvailableBytes(state, fetchOffset);
     }
 
     /** Whether a read from this offset needs only what was written just now. Any other read may wait for the disk. */

@@ -433,6 +433,11 @@ public final class Segment {
         return handles.isOpen() && indexes.isOpenForReads() && !logFile.isDamaged();
     }
 
+    /** Whether {@link SegmentLease#collectAborted} can do anything but find nothing. */
+    public boolean mayHaveAborted() {
+        return indexes.txns().mayAnswer();
+    }
+
     /** Whether somebody has a {@link SegmentLease} or a slice. */
     public boolean hasReaders() {
         return leases.hasReaders();

@@ -48,6 +48,15 @@ public final class SegmentCondition {
         return segment.isHotFrom(offset);
     }
 
+    /** The position of the last append or of the next one, if that begins with this offset; otherwise -1. */
+    public int positionAtEnd(long offset) {
+        SegmentTail tail = segment.positions().tail();
+        if (offset == tail.endOffset()) {
+            return tail.endPosition();
+        }
+        return offset == tail.lastBaseOffset() ? tail.lastPosition() : -1;
+    }
+
     /** Whether an offset is among the last few MiB that this process has appended. */
     public boolean isNearEnd(long offset) {
         return segment.isNearEnd(offset);
