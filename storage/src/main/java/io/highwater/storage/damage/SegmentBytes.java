@@ -72,6 +72,11 @@ public final class SegmentBytes {
         return new SegmentBytes(segment::readExisting, sizeBytes, ByteBuffer.allocate(bufferBytes));
     }
 
+    /** The same through the caller's buffer of two or more whole blocks. */
+    public static SegmentBytes of(SegmentLease segment, int sizeBytes, ByteBuffer buffer) {
+        return new SegmentBytes(segment::readExisting, sizeBytes, buffer);
+    }
+
     int sizeBytes() {
         return sizeBytes;
     }

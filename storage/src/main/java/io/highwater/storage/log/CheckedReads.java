@@ -10,8 +10,11 @@ import io.highwater.storage.segment.LogSlice;
 import io.highwater.storage.segment.SegmentLease;
 import io.highwater.storage.segment.TimestampedOffset;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ArrayBlockingQueue;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.jspecify.annotations.Nullable;
 
@@ -141,12 +144,26 @@ final class CheckedReads {
     private CheckedRange walk(SegmentLease segment, int position, long fetchOffset, int maxBytes, long upperBound)
             throws IOException {
         CheckedRange range = new CheckedRange(fetchOffset, maxBytes, upperBound, position == 0);
-        state.checks
-                .walk(segment)
-                .runFrom(
-                        position,
-                        state.hasWrongIndex(segment.baseOffset()) ? new Marking(segment.landmarks(), range) : range);
+        SegmentWalk.Visitor visitor =
+                state.hasWrongIndex(segment.baseOffset()) ? new Marking(segment.landmarks(), range) : range;
+        ByteBuffer direct = DirectBuffers.FREE.poll();
+        try {
+            (direct == null ? state.checks.walk(segment) : state.checks.walk(segment, direct))
+                    .runFrom(position, visitor);
+        } finally {
+            if (direct != null) {
+                DirectBuffers.FREE.add(direct);
+            }
+        }
         return range;
+    }
+
+    /** A read into the heap copies twice. Made at the first check; further checks at the same time use the heap. */
+    private static final class DirectBuffers {
+        private static final int BYTES = 64 << 10;
+
+        static final Queue<ByteBuffer> FREE = new ArrayBlockingQueue<>(
+                2, false, List.of(ByteBuffer.allocateDirect(BYTES), ByteBuffer.allocateDirect(BYTES)));
     }
 
     /** Leaves landmarks, or each fetch would read the segment from its start. */

@@ -17,6 +17,7 @@ import io.highwater.storage.epoch.LeaderEpochHistory;
 import io.highwater.storage.segment.SegmentCondition;
 import io.highwater.storage.segment.SegmentLease;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -101,6 +102,12 @@ public final class LogChecks {
     public SegmentWalk walk(SegmentLease segment) {
         int sizeBytes = segment.sizeBytes(); // first: an append in between only raises the end
         return walk(segment, sizeBytes, segment.endOffset());
+    }
+
+    /** The same through this buffer. */
+    SegmentWalk walk(SegmentLease segment, ByteBuffer buffer) {
+        SegmentBytes bytes = SegmentBytes.of(segment, segment.sizeBytes(), buffer);
+        return new SegmentWalk(bytes, segment.baseOffset(), segment.endOffset(), witnesses(segment.baseOffset()));
     }
 
     /** The same, with this end: also for a segment that will replace one of this log. */

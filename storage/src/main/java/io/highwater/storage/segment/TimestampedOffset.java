@@ -1,10 +1,10 @@
 package io.highwater.storage.segment;
 
 import io.highwater.storage.codec.Codecs;
+import io.highwater.storage.codec.SpareBuffers;
 import org.apache.kafka.common.record.internal.MutableRecordBatch;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
-import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.apache.kafka.common.utils.internals.CloseableIterator;
 import org.jspecify.annotations.Nullable;
 
@@ -23,8 +23,8 @@ public record TimestampedOffset(long timestampMs, long offset, int leaderEpoch) 
         }
         Codecs.requireForRecords(batch);
         try (CloseableIterator<Record> records = batch instanceof MutableRecordBatch inMemory
-                ? inMemory.skipKeyValueIterator(BufferSupplier.NO_CACHING)
-                : batch.streamingIterator(BufferSupplier.NO_CACHING)) {
+                ? inMemory.skipKeyValueIterator(SpareBuffers.SHARED)
+                : batch.streamingIterator(SpareBuffers.SHARED)) {
             while (records.hasNext()) {
                 Record record = records.next();
                 if (record.timestamp() >= timestampMs && record.offset() >= startOffset) {
