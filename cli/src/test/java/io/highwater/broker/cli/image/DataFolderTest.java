@@ -185,7 +185,7 @@ class DataFolderTest {
     private static String run(Path root, Purpose purpose, String... variables) {
         TestContainer container = new TestContainer(root);
         ImageSettings settings = container.read(purpose, null, List.of(variables));
-        BrokerConfig config = settings.config(new ImageFormat(false, null, List.of(), List.of()));
+        BrokerConfig config = settings.config(new ImageFormat(false, null, null, List.of()));
         return "log.dirs=" + config.raw().get("log.dirs") + "\n" + container.notes();
     }
 
