@@ -68,6 +68,8 @@ final class CostRequests {
 
     static FetchRequestData fetch(List<Topic> topics, int partitionBytes) {
         return new FetchRequestData()
+                .setMinBytes(1)
+                .setMaxWaitMs(TIMEOUT_MS)
                 .setTopics(map(
                         topics,
                         topic -> new FetchTopic()

@@ -1,6 +1,7 @@
 package io.highwater.benchmark.costs;
 
 import static io.highwater.benchmark.costs.CostClient.numbered;
+import static io.highwater.benchmark.costs.CostRequests.TIMEOUT_MS;
 import static io.highwater.benchmark.costs.CostRequests.commit;
 import static io.highwater.benchmark.costs.CostRequests.listOffsets;
 import static io.highwater.benchmark.costs.CostRequests.map;
@@ -50,6 +51,9 @@ import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfig
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.message.DescribeProducersRequestData;
 import org.apache.kafka.common.message.DescribeProducersRequestData.TopicRequest;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
+import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
 import org.apache.kafka.common.message.ListConfigResourcesRequestData;
 import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
@@ -211,13 +215,36 @@ final class PartitionCosts {
         return fetching(client, topics, CostClient.firstBatch(0).sizeInBytes());
     }
 
-    /** The operation fails unless each partition returns so many bytes. */
+    /** Asks again for the partitions that a response has left empty. Each must return so many bytes. */
     static Operation fetching(CostClient client, List<Topic> topics, int partitionBytes) {
-        Request request = Request.of(CostRequests.fetch(topics, partitionBytes));
-        return repeated(() -> ((FetchResponse) client.node(1).ask(request))
-                .data().responses().stream()
-                        .flatMap(topic -> topic.partitions().stream())
-                        .forEach(partition -> expect("bytes", partitionBytes, FetchResponse.recordsSize(partition))));
+        Request all = Request.of(CostRequests.fetch(topics, partitionBytes));
+        return repeated(() -> {
+            Request next = all;
+            for (long left = topics.stream().mapToInt(Topic::partitions).sum(); left > 0; ) {
+                var again = new FetchRequestData().setMinBytes(1).setMaxWaitMs(TIMEOUT_MS);
+                long before = left;
+                for (var topic :
+                        ((FetchResponse) client.node(1).ask(next)).data().responses()) {
+                    var empty = new FetchTopic().setTopicId(topic.topicId());
+                    for (var partition : topic.partitions()) {
+                        if (FetchResponse.recordsSize(partition) == 0) {
+                            empty.partitions()
+                                    .add(new FetchPartition()
+                                            .setPartition(partition.partitionIndex())
+                                            .setPartitionMaxBytes(partitionBytes));
+                        } else {
+                            expect("bytes", partitionBytes, FetchResponse.recordsSize(partition));
+                            left--;
+                        }
+                    }
+                    again.topics().add(empty);
+                }
+                if (left == before) {
+                    throw new IllegalStateException("a fetch has returned no records of " + left + " partitions");
+                }
+                next = Request.of(again);
+            }
+        });
     }
 
     private static Operation writeEach(CostClient client, List<Topic> topics) {
