@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.highwater.broker.boot.HighwaterMain;
 import io.highwater.itests.rig.Clients;
 import io.highwater.itests.rig.ShortLivedJvm;
+import io.highwater.storage.system.FileRules;
 import io.highwater.testkit.HighwaterTestCluster;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -25,6 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
 class OtherLocaleIT {
     @TempDir
     Path directory;
+
+    private Map<String, String> variables = Map.of();
 
     @Test
     void aNodeWritesTheUsualNamesAndJson() throws IOException {
@@ -54,7 +57,7 @@ class OtherLocaleIT {
     }
 
     @Test
-    void jsonSurvivesEachCodePageOfPowerShell() throws IOException {
+    void jsonSurvivesEachCodePageOfWindowsAndStaysReadableElsewhere() throws IOException {
         String text = "Grüße, 5 €, 注文 \ud83d\ude00 \u0085\u2028\\é";
         String line = new JsonObject(
                         Map.of("key", text, "value", text, "headers", List.of(Map.of("key", text, "value", text))))
@@ -68,9 +71,11 @@ class OtherLocaleIT {
                     .isZero();
 
             String usual = run(HighwaterMain.class, consume);
-            byte[] piped = usual.getBytes(UTF_8);
+            variables = Map.of("JAVA_TOOL_OPTIONS", "-Dhighwater.files.windows=true");
+            byte[] piped = run(HighwaterMain.class, consume).getBytes(UTF_8);
 
             assertThat(new JsonObject(usual).getString("value")).isEqualTo(text);
+            assertThat(usual.contains("Grüße")).isEqualTo(!FileRules.OF_WINDOWS);
             for (String page : List.of("IBM437", "IBM850", "windows-1252", "windows-31j", "GBK", "UTF-8")) {
                 byte[] passedOn = new String(piped, Charset.forName(page)).getBytes(US_ASCII);
                 assertThat(new JsonObject(new String(passedOn, UTF_8))).as(page).isEqualTo(new JsonObject(usual));
@@ -102,6 +107,7 @@ class OtherLocaleIT {
                 .redirectOutput(directory.resolve("out").toFile())
                 .redirectError(directory.resolve("err").toFile());
         builder.environment().put("LC_ALL", "C.UTF-8");
+        builder.environment().putAll(variables);
         Process process = builder.start();
         try {
             process.onExit().orTimeout(2, TimeUnit.MINUTES).join();

@@ -3,6 +3,7 @@ package io.highwater.broker.cli.records;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.highwater.coordination.history.Phrases;
+import io.highwater.storage.system.FileRules;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.stream.Collectors;
@@ -71,7 +72,8 @@ public record LineFormat(boolean isJson, @Nullable String separator) {
             printPart(record.key(), out, isTerminal);
             out.writeBytes(separator.getBytes(UTF_8));
         }
-        printPart(isJson ? JsonLines.write(record, !isTerminal).getBytes(UTF_8) : record.value(), out, isTerminal);
+        boolean inAscii = FileRules.OF_WINDOWS && !isTerminal; // elsewhere, grep must find letters as they are
+        printPart(isJson ? JsonLines.write(record, inAscii).getBytes(UTF_8) : record.value(), out, isTerminal);
         out.write('\n');
     }
 
