@@ -23,32 +23,11 @@ class TimeReaderTest {
 
     @Test
     void eachDateTimeAndZoneGoTogether() {
-        List<String> dates = List.of(
-                "2026-12-31T",
-                "2026-12-31 ",
-                "2026-12-31_",
-                "2026/12/31 ",
-                "31.12.2026, ",
-                "31/12/2026 ",
-                "12/31/2026, ",
-                "Thu, 31 Dec 2026 ",
-                "Thu Dec 31 2026 ",
-                "December 31, 2026 at ",
-                "31/Dec/2026:",
-                "today ");
+        List<String> dates =
+                List.of("2026-12-31T", "2026-12-31 ", "31.12.2026 ", "Thu, 31 Dec 2026 ", "Thu Dec 31 2026 ", "today ");
         List<String> times =
-                List.of("14:58", "14:58:00", "14:58:00.000", "14:58:00,000", "14:58:00.000000123", "2:58:00\u202fPM");
-        List<String> zones = List.of(
-                "+01",
-                "+0100",
-                "+01:00",
-                " +01:00",
-                " +0100 CET",
-                " UTC+1",
-                " GMT+0100 (Central European Standard Time)",
-                " CET",
-                " Europe/Berlin",
-                "+01:00[Europe/Berlin]");
+                List.of("14:58", "14:58:00", "14:58:00.000", "14:58:00,000", "14:58:00.000000123", "2:58:00\u202fPM ");
+        List<String> zones = List.of("+01", "+0100", "+01:00", " +01:00", " UTC+1", " CET", " Europe/Berlin");
         for (String date : dates) {
             for (String time : times) {
                 assertThat(inBerlin.end(date + time)).as(date + time).isEqualTo(MEANT);
@@ -69,18 +48,18 @@ class TimeReaderTest {
                 "2026-12-31 08:28:00-05:30",
                 "2026-12-31T14:58:00+01:00:00",
                 "20261231T135800Z",
-                "20261231T1458+0100",
                 "20261231T135800Z-1a2b3c4d",
                 "20261231T135800Z-12345678",
                 " [2026-12-31 13:58:00,000 UTC] ",
                 "Thu Dec 31 13:58:00 UTC 2026",
                 "Thu 31 Dec 2026 05:58:00 AM PST",
+                "Thu Dec 31 16:58:00 +03 2026",
+                "Thu Dec 31 05:58:00 AM PST 2026",
+                "2026-12-31 8:58 America/New_York",
+                "2026-12-31 8:58 am America/New_York",
                 "1798725480",
-                "@1798725480.000",
                 "1798725480000",
-                "1798725480000000000",
                 "90 min ago",
-                "1.5h ago",
                 "5400 seconds ago"
             })
     void otherSpellings(String text) {
@@ -98,16 +77,52 @@ class TimeReaderTest {
         2026-12-31 14:58 +25:00          | zone that is unknown
         2026-10-25 02:30 Europe/Berlin   | write +02:00 or +01:00
         2026-03-29 02:30 Europe/Berlin   | skip that hour
-        2026-02-30 14:58Z                | date that does not exist
+        2026-02-30 14:58Z                | that does not exist
         2026-12-31 24:61Z                | time of day that does not exist
         20261231                         | unit is not clear
         2026-12-31T14:58:00Z 01:00       | cannot be read as a time
+        Fri, 31 Dec 2026 13:58:00 GMT    | that does not exist
+        2026-12-31 14:58 pm UTC          | that does not exist
+        2026-12-31 14 UTC                | cannot be read as a time
+        2026/12/31 14:58 UTC             | cannot be read as a time
+        31.12.26 14:58 UTC               | cannot be read as a time
+        2026-12-31 14:58 +0100 CET       | cannot be read as a time
+        1798725480000000000              | unit is not clear
+        1.5h ago                         | cannot be read as a time
+        5 ms ago                         | cannot be read as a time
+        2 months ago                     | cannot be read as a time
+        ''                               | cannot be read as a time
         soon                             | cannot be read as a time
         """)
     void whatIsAmbiguousIsRefusedWithItsCause(String text, String cause) {
         assertThatThrownBy(() -> withoutZone.end(text))
                 .isInstanceOf(DateTimeException.class)
                 .hasMessageContaining(cause);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        2026-12-29T14:00:00Z             | 2026-12-29T14:00:00Z
+        2026-12-29 15:00+01:00           | 2026-12-29T14:00:00Z
+        29.12.2026 15:00 Europe/Berlin   | 2026-12-29T14:00:00Z
+        yesterday 2:00 pm UTC            | 2026-12-30T14:00:00Z
+        yesterday 12:00 am +11:00        | 2026-12-30T13:00:00Z
+        [2026-12-29 14:00:00,123 UTC]    | 2026-12-29T14:00:00.123Z
+        Tue Dec 29 15:00:00 CET 2026     | 2026-12-29T14:00:00Z
+        Tue Dec  1 15:00:00 CET 2026     | 2026-12-01T14:00:00Z
+        Tue, 29 Dec 2026 14:00:00 GMT    | 2026-12-29T14:00:00Z
+        20261229T140000Z-1a2b3c4d        | 2026-12-29T14:00:00Z
+        20261229T140000Z                 | 2026-12-29T14:00:00Z
+        1798552800                       | 2026-12-29T14:00:00Z
+        1798552800000                    | 2026-12-29T14:00:00Z
+        now                              | 2026-12-31T15:28:00Z
+        10 min ago                       | 2026-12-31T15:18:00Z
+        1 hour ago                       | 2026-12-31T14:28:00Z
+        2 days ago                       | 2026-12-29T15:28:00Z
+        1w ago                           | 2026-12-24T15:28:00Z
+        """)
+    void theFormsOfTheManualAreRead(String text, Instant meant) {
+        assertThat(withoutZone.end(text)).isEqualTo(meant);
     }
 
     @Test
@@ -130,7 +145,7 @@ class TimeReaderTest {
                 assertThat(inBerlin.end(text.toString()).get(ChronoField.NANO_OF_SECOND) % 1_000_000)
                         .isZero();
             } catch (DateTimeException refusal) {
-                assertThat(refusal).as(text.toString()).message().matches("(is|has|does|cannot) .*");
+                assertThat(refusal).as(text.toString()).message().matches("(is|has|does|may|cannot) .*");
             }
         }
     }
