@@ -1,8 +1,8 @@
 package io.highwater.broker.api.telemetry.store;
 
-import static io.highwater.broker.api.telemetry.store.ProtobufReader.BYTES;
-import static io.highwater.broker.api.telemetry.store.ProtobufReader.FIXED64;
-import static io.highwater.broker.api.telemetry.store.ProtobufReader.VARINT;
+import static org.apache.kafka.shaded.com.google.protobuf.WireFormat.WIRETYPE_FIXED64;
+import static org.apache.kafka.shaded.com.google.protobuf.WireFormat.WIRETYPE_LENGTH_DELIMITED;
+import static org.apache.kafka.shaded.com.google.protobuf.WireFormat.WIRETYPE_VARINT;
 
 import io.highwater.broker.metrics.ClientSeries;
 import java.io.IOException;
@@ -11,30 +11,35 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.shaded.com.google.protobuf.CodedInputStream;
 
-/** The gauges and sums of one push, read from OpenTelemetry's {@code MetricsData}. One thread. */
+/**
+ * The gauges and sums of one push, read from OpenTelemetry's {@code MetricsData}. Its generated classes would build the
+ * whole tree first, which for a payload of empty messages takes many times its size. Fields may come in any order, so
+ * some messages are read twice. One thread.
+ */
 final class PushedPoints {
-    // The numbers of fields in OpenTelemetry's metrics.proto and common.proto.
-    private static final int RESOURCE_METRICS = 1;
-    private static final int RESOURCE = 1;
-    private static final int RESOURCE_ATTRIBUTES = 1;
-    private static final int SCOPE_METRICS = 2;
-    private static final int METRICS = 2;
-    private static final int NAME = 1;
-    private static final int GAUGE = 5;
-    private static final int SUM = 7;
-    private static final int DATA_POINTS = 1;
-    private static final int TEMPORALITY = 2;
-    private static final int IS_MONOTONIC = 3;
-    private static final int AS_DOUBLE = 4;
-    private static final int AS_INT = 6;
-    private static final int POINT_ATTRIBUTES = 7;
-    private static final int KEY = 1;
-    private static final int VALUE = 2;
-    private static final int STRING_VALUE = 1;
-    private static final int BOOL_VALUE = 2;
-    private static final int INT_VALUE = 3;
-    private static final int DOUBLE_VALUE = 4;
+    // The tags of fields in OpenTelemetry's metrics.proto and common.proto: the number, and the wire type.
+    private static final int RESOURCE_METRICS = (1 << 3) | WIRETYPE_LENGTH_DELIMITED;
+    private static final int RESOURCE = (1 << 3) | WIRETYPE_LENGTH_DELIMITED;
+    private static final int RESOURCE_ATTRIBUTES = (1 << 3) | WIRETYPE_LENGTH_DELIMITED;
+    private static final int SCOPE_METRICS = (2 << 3) | WIRETYPE_LENGTH_DELIMITED;
+    private static final int METRICS = (2 << 3) | WIRETYPE_LENGTH_DELIMITED;
+    private static final int NAME = (1 << 3) | WIRETYPE_LENGTH_DELIMITED;
+    private static final int GAUGE = (5 << 3) | WIRETYPE_LENGTH_DELIMITED;
+    private static final int SUM = (7 << 3) | WIRETYPE_LENGTH_DELIMITED;
+    private static final int DATA_POINTS = (1 << 3) | WIRETYPE_LENGTH_DELIMITED;
+    private static final int TEMPORALITY = (2 << 3) | WIRETYPE_VARINT;
+    private static final int IS_MONOTONIC = (3 << 3) | WIRETYPE_VARINT;
+    private static final int AS_DOUBLE = (4 << 3) | WIRETYPE_FIXED64;
+    private static final int AS_INT = (6 << 3) | WIRETYPE_FIXED64;
+    private static final int POINT_ATTRIBUTES = (7 << 3) | WIRETYPE_LENGTH_DELIMITED;
+    private static final int KEY = (1 << 3) | WIRETYPE_LENGTH_DELIMITED;
+    private static final int VALUE = (2 << 3) | WIRETYPE_LENGTH_DELIMITED;
+    private static final int STRING_VALUE = (1 << 3) | WIRETYPE_LENGTH_DELIMITED;
+    private static final int BOOL_VALUE = (2 << 3) | WIRETYPE_VARINT;
+    private static final int INT_VALUE = (3 << 3) | WIRETYPE_VARINT;
+    private static final int DOUBLE_VALUE = (4 << 3) | WIRETYPE_FIXED64;
 
     private static final int DELTA = 1;
 
@@ -55,9 +60,9 @@ final class PushedPoints {
     PushedPoints(ByteBuffer payload, Subscription subscription, int maxPoints) throws IOException {
         this.subscription = subscription;
         this.maxPoints = maxPoints;
-        ProtobufReader data = new ProtobufReader(payload);
-        while (data.next(RESOURCE_METRICS)) {
-            readResource(data.message());
+        CodedInputStream data = open(payload);
+        while (find(data, RESOURCE_METRICS)) {
+            readResource(data.readByteBuffer());
         }
     }
 
@@ -75,67 +80,76 @@ final class PushedPoints {
         return unusable;
     }
 
-    private void readResource(ProtobufReader resource) throws IOException {
+    private void readResource(ByteBuffer message) throws IOException {
         Map<String, String> attributes = new HashMap<>();
-        while (resource.next(RESOURCE)) {
-            readAttributes(resource.message(), RESOURCE_ATTRIBUTES, attributes);
+        CodedInputStream resource = open(message);
+        while (find(resource, RESOURCE)) {
+            readAttributes(open(resource.readByteBuffer()), RESOURCE_ATTRIBUTES, attributes);
         }
-        resource.rewind();
-        while (resource.next(SCOPE_METRICS)) {
-            ProtobufReader scope = resource.message();
-            while (scope.next(METRICS)) {
-                readMetric(scope.message(), attributes);
+        resource = open(message);
+        while (find(resource, SCOPE_METRICS)) {
+            CodedInputStream scope = open(resource.readByteBuffer());
+            while (find(scope, METRICS)) {
+                readMetric(open(scope.readByteBuffer()), attributes);
             }
         }
     }
 
-    private void readMetric(ProtobufReader metric, Map<String, String> ofResource) throws IOException {
+    private void readMetric(CodedInputStream metric, Map<String, String> ofResource) throws IOException {
         String name = "";
-        ProtobufReader values = null;
+        ByteBuffer message = null;
         boolean isSum = false;
-        while (metric.next()) {
-            if (metric.is(NAME, BYTES)) {
-                name = metric.text();
-            } else if (metric.is(GAUGE, BYTES) || metric.is(SUM, BYTES)) {
-                values = metric.message();
-                isSum = metric.is(SUM, BYTES);
+        while (!metric.isAtEnd()) {
+            switch (metric.readTag()) {
+                case NAME -> name = metric.readString();
+                case GAUGE, SUM -> {
+                    isSum = metric.getLastTag() == SUM;
+                    message = metric.readByteBuffer();
+                }
+                default -> skip(metric);
             }
         }
-        if (values == null || !subscription.includes(name)) {
+        if (message == null || !subscription.includes(name)) {
             unusable++;
             return;
         }
         boolean isDelta = false;
         boolean isCounter = false;
-        while (isSum && values.next()) {
-            isDelta |= values.is(TEMPORALITY, VARINT) && values.number() == DELTA;
-            isCounter |= values.is(IS_MONOTONIC, VARINT) && values.number() != 0;
+        CodedInputStream values = open(message);
+        while (isSum && !values.isAtEnd()) {
+            switch (values.readTag()) {
+                case TEMPORALITY -> isDelta = values.readEnum() == DELTA;
+                case IS_MONOTONIC -> isCounter = values.readBool();
+                default -> skip(values);
+            }
         }
-        values.rewind();
-        while (values.next(DATA_POINTS)) {
+        values = open(message);
+        while (find(values, DATA_POINTS)) {
             if (++seen <= maxPoints) {
-                readPoint(values.message(), name, isCounter, isDelta, ofResource);
+                readPoint(values.readByteBuffer(), name, isCounter, isDelta, ofResource);
+            } else {
+                skip(values);
             }
         }
     }
 
     private void readPoint(
-            ProtobufReader point, String name, boolean isCounter, boolean isDelta, Map<String, String> ofResource)
+            ByteBuffer message, String name, boolean isCounter, boolean isDelta, Map<String, String> ofResource)
             throws IOException {
         double value = Double.NaN;
-        while (point.next()) {
-            if (point.is(AS_DOUBLE, FIXED64)) {
-                value = Double.longBitsToDouble(point.number());
-            } else if (point.is(AS_INT, FIXED64)) {
-                value = (double) point.number();
+        CodedInputStream point = open(message);
+        while (!point.isAtEnd()) {
+            switch (point.readTag()) {
+                case AS_DOUBLE -> value = point.readDouble();
+                case AS_INT -> value = (double) point.readSFixed64();
+                default -> skip(point);
             }
         }
         if (!Double.isFinite(value)) {
             return; // what clients send for an average or a maximum without samples
         }
-        point.rewind();
         Map<String, String> attributes = new HashMap<>(ofResource);
-        readAttributes(point, POINT_ATTRIBUTES, attributes);
+        readAttributes(open(message), POINT_ATTRIBUTES, attributes);
         ClientSeries.Key key = SeriesNames.keyOf(name, isCounter, attributes);
         if (key == null || (isCounter && value < 0)) {
             unusable++;
@@ -145,16 +159,16 @@ final class PushedPoints {
     }
 
     /** Stops when there are too many for a series. */
-    private static void readAttributes(ProtobufReader owner, int field, Map<String, String> into) throws IOException {
-        while (into.size() <= SeriesNames.MAX_LABELS && owner.next(field)) {
-            ProtobufReader attribute = owner.message();
+    private static void readAttributes(CodedInputStream owner, int tag, Map<String, String> into) throws IOException {
+        while (into.size() <= SeriesNames.MAX_LABELS && find(owner, tag)) {
+            CodedInputStream attribute = open(owner.readByteBuffer());
             String key = "";
             String value = "";
-            while (attribute.next()) {
-                if (attribute.is(KEY, BYTES)) {
-                    key = attribute.text();
-                } else if (attribute.is(VALUE, BYTES)) {
-                    value = textOf(attribute.message());
+            while (!attribute.isAtEnd()) {
+                switch (attribute.readTag()) {
+                    case KEY -> key = attribute.readString();
+                    case VALUE -> value = textOf(open(attribute.readByteBuffer()));
+                    default -> skip(attribute);
                 }
             }
             into.put(key, value);
@@ -162,18 +176,38 @@ final class PushedPoints {
     }
 
     /** Empty for lists, maps and bytes. */
-    private static String textOf(ProtobufReader value) throws IOException {
-        while (value.next()) {
-            if (value.is(STRING_VALUE, BYTES)) {
-                return value.text();
-            } else if (value.is(BOOL_VALUE, VARINT)) {
-                return Boolean.toString(value.number() != 0);
-            } else if (value.is(INT_VALUE, VARINT)) {
-                return Long.toString(value.number());
-            } else if (value.is(DOUBLE_VALUE, FIXED64)) {
-                return Double.toString(Double.longBitsToDouble(value.number()));
+    private static String textOf(CodedInputStream value) throws IOException {
+        return switch (value.readTag()) {
+            case STRING_VALUE -> value.readString();
+            case BOOL_VALUE -> Boolean.toString(value.readBool());
+            case INT_VALUE -> Long.toString(value.readInt64());
+            case DOUBLE_VALUE -> Double.toString(value.readDouble());
+            default -> "";
+        };
+    }
+
+    /** The messages within it are views, not copies. */
+    private static CodedInputStream open(ByteBuffer message) {
+        CodedInputStream in = CodedInputStream.newInstance(message);
+        in.enableAliasing(true);
+        return in;
+    }
+
+    /** Moves to the value of the next field with this tag; false if there is none. */
+    private static boolean find(CodedInputStream in, int tag) throws IOException {
+        while (!in.isAtEnd()) {
+            if (in.readTag() == tag) {
+                return true;
             }
+            skip(in);
         }
-        return "";
+        return false;
+    }
+
+    /** The library refuses groups that are nested over 100 deep. */
+    private static void skip(CodedInputStream in) throws IOException {
+        if (!in.skipField(in.getLastTag())) {
+            throw new IOException("a group ends that has not begun");
+        }
     }
 }
