@@ -8,7 +8,7 @@ import java.util.List;
 
 /**
  * The words of a command, split into options and operands. Options stand in any place, and a value follows its option
- * as the next word or after {@code =}. The parser is our own, because a library delays each start.
+ * as the next word or after {@code =}. ADR 15 says why the parser is our own.
  */
 record CommandLine(List<Given> options, List<String> operands) {
     /**
