@@ -125,7 +125,7 @@ public final class Node {
         return names;
     }
 
-    static String host(ListenerEndpoint listener) {
+    public static String host(ListenerEndpoint listener) {
         return listener.host().isEmpty() ? OwnName.VALUE : listener.host();
     }
 

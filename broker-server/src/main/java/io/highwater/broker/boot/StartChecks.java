@@ -184,7 +184,7 @@ public final class StartChecks {
     }
 
     /** Whether a node holds this directory. */
-    static boolean isInUse(Path directory) {
+    public static boolean isInUse(Path directory) {
         Path lockFile = directory.resolve(".lock");
         if (!Files.exists(lockFile)) {
             return false;

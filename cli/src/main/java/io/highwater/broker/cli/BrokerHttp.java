@@ -5,16 +5,16 @@ import io.highwater.broker.boot.StartRefusedException;
 import io.highwater.broker.cli.client.BrokerConnections;
 import io.highwater.broker.cli.client.ClusterConnection;
 import io.highwater.broker.cli.client.ClusterConnection.Cluster;
+import io.highwater.broker.cli.client.HttpCalls;
+import io.highwater.broker.cli.client.HttpCalls.Answer;
 import io.highwater.broker.observe.http.WrongNode;
 import io.highwater.broker.peer.HttpTicketField;
 import io.highwater.broker.security.HttpLogins;
 import io.highwater.broker.security.HttpTickets;
-import io.highwater.controlplane.pem.PemEngineFactory;
 import io.highwater.coordination.history.Phrases;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.ConnectException;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
@@ -22,18 +22,14 @@ import java.net.MalformedURLException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.URL;
-import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Map;
-import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
-import javax.net.ssl.SSLSocketFactory;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.config.SaslConfigs;
-import org.apache.kafka.common.config.SslConfigs;
 import org.apache.kafka.common.requests.DescribeClusterRequest;
 import org.apache.kafka.common.security.JaasContext;
 import org.apache.kafka.common.security.JaasUtils;
@@ -45,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * Fails with {@link StartRefusedException}.
  */
 final class BrokerHttp {
-    private static final int MAX_BYTES = 16 << 20;
+    private static final String AUTHORIZATION = "Authorization";
     private static final String TOKEN = "highwater.http.token";
 
     private final URI base;
@@ -79,11 +75,11 @@ final class BrokerHttp {
     JsonObject get(String path) {
         try {
             String own = authorization();
-            Answer answer = exchange(path, own);
-            if (answer.isRefusal() && !client.settings().containsKey(TOKEN)) {
+            Answer answer = exchange(path, own == null ? Map.of() : Map.of(AUTHORIZATION, own));
+            if (isRefusal(answer.status()) && !client.settings().containsKey(TOKEN)) {
                 String ticket = ticket();
                 if (ticket != null) {
-                    answer = exchange(path, HttpTickets.header(ticket));
+                    answer = exchange(path, Map.of(AUTHORIZATION, HttpTickets.header(ticket)));
                 }
             }
             return bodyIfOk(answer);
@@ -103,9 +99,8 @@ final class BrokerHttp {
     /** As {@link WrongNode#name}; null if the node does not tell. */
     private @Nullable String nameOfNode() {
         try {
-            HttpURLConnection connection = open("/healthz");
-            connection.setRequestProperty(WrongNode.HEADER, "any");
-            return body(connection).getValue("error") instanceof String error ? WrongNode.nameIn(error) : null;
+            JsonObject body = json(exchange("/healthz", Map.of(WrongNode.HEADER, "any")));
+            return body.getValue("error") instanceof String error ? WrongNode.nameIn(error) : null;
         } catch (IOException | KafkaException | IllegalArgumentException e) {
             return null;
         }
@@ -149,40 +144,17 @@ final class BrokerHttp {
                 : "; --url names a broker's HTTP port, not that for Kafka clients, and with TLS begins with https://";
     }
 
-    private HttpURLConnection open(String path) throws IOException {
-        HttpURLConnection connection =
-                (HttpURLConnection) URI.create(base + path).toURL().openConnection();
-        int timeoutMs = Math.max(1, client.timeoutMs()); // 0 would mean no limit
-        connection.setConnectTimeout(timeoutMs);
-        connection.setReadTimeout(timeoutMs);
-        connection.setInstanceFollowRedirects(false);
-        if (connection instanceof HttpsURLConnection secure) {
-            secure.setSSLSocketFactory(sockets());
-            String nameCheck = client.config().getString(SslConfigs.SSL_ENDPOINT_IDENTIFICATION_ALGORITHM_CONFIG);
-            if (nameCheck == null || nameCheck.isEmpty()) {
-                secure.setHostnameVerifier((name, session) -> true); // the truststore still has to know the certificate
-            }
-        }
-        return connection;
+    private static boolean isRefusal(int status) {
+        return status == HttpURLConnection.HTTP_UNAUTHORIZED || status == HttpURLConnection.HTTP_FORBIDDEN;
     }
 
-    private record Answer(int status, JsonObject body) {
-        boolean isRefusal() {
-            return status == HttpURLConnection.HTTP_UNAUTHORIZED || status == HttpURLConnection.HTTP_FORBIDDEN;
-        }
-    }
-
-    private Answer exchange(String path, @Nullable String authorization) throws IOException {
-        HttpURLConnection connection = open(path);
-        if (authorization != null) {
-            connection.setRequestProperty("Authorization", authorization);
-        }
-        return new Answer(connection.getResponseCode(), body(connection));
+    private Answer exchange(String path, Map<String, String> headers) throws IOException {
+        return new HttpCalls(client.config().values(), false).call("GET", base + path, headers, client.timeoutMs());
     }
 
     private JsonObject bodyIfOk(Answer answer) {
         int status = answer.status();
-        JsonObject body = answer.body();
+        JsonObject body = json(answer);
         if (status == HttpURLConnection.HTTP_OK) {
             return body;
         }
@@ -199,24 +171,12 @@ final class BrokerHttp {
         throw new StartRefusedException(error);
     }
 
-    /** Sends the request, and closes the connection. Empty if the response has no JSON object. */
-    private static JsonObject body(HttpURLConnection connection) throws IOException {
-        try (InputStream stream = connection.getResponseCode() == HttpURLConnection.HTTP_OK
-                ? connection.getInputStream()
-                : connection.getErrorStream()) {
-            return new JsonObject(
-                    stream == null ? "{}" : new String(stream.readNBytes(MAX_BYTES), StandardCharsets.UTF_8));
+    /** Empty if the response has no JSON object. */
+    private static JsonObject json(Answer answer) {
+        try {
+            return new JsonObject(answer.body());
         } catch (DecodeException | ClassCastException e) {
             return new JsonObject();
-        } finally {
-            connection.disconnect();
-        }
-    }
-
-    private SSLSocketFactory sockets() {
-        try (PemEngineFactory factory = new PemEngineFactory()) {
-            factory.configure(client.config().values());
-            return factory.sslContext().getSocketFactory();
         }
     }
 

@@ -1,10 +1,10 @@
 package io.highwater.broker.cli;
 
 import io.highwater.broker.boot.Reason;
-import io.highwater.broker.boot.RunningNode;
 import io.highwater.broker.boot.SecurityWarnings;
 import io.highwater.broker.boot.StartChecks;
 import io.highwater.broker.cli.doctor.BackupStoreCheck;
+import io.highwater.broker.cli.doctor.RunningNode;
 import io.highwater.broker.cli.doctor.TieredStoreCheck;
 import io.highwater.broker.cli.doctor.UpgradeNotes;
 import io.highwater.broker.config.BrokerConfig;

@@ -8,8 +8,11 @@ import io.highwater.broker.boot.NewLeaders;
 import io.highwater.broker.boot.StartChecks;
 import io.highwater.broker.boot.StartRefusedException;
 import io.highwater.broker.boot.StopRequest;
+import io.highwater.broker.cli.doctor.RunningNode;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.net.LogLines;
+import io.highwater.broker.security.TestCertificate;
+import io.highwater.broker.security.TestCertificates;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -231,6 +234,43 @@ class DoctorTest {
         try (LogLines log = new LogLines("io.highwater.broker.boot.PartitionEventLog")) {
             Broker.start(config(), "a test", new StopRequest()).stop();
             assertThat(log.lines()).anyMatch(line -> line.endsWith(errors.get(0).substring("error: ".length())));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"none", "listener", "own", "own with authority"})
+    void aRunningNodeIsAskedWithEachKindOfCertificate(String kind, @TempDir Path files) throws Exception {
+        TestCertificates certificates = new TestCertificates(files);
+        TestCertificate own = certificates.issue("broker");
+        List<String> lines = new ArrayList<>(List.of("highwater.http.port=0"));
+        if (kind.equals("listener")) {
+            lines.add("listener.security.protocol.map=IN:SSL,OUT:PLAINTEXT,CONTROLLER:PLAINTEXT");
+            own.pkcs12Settings().forEach((name, value) -> lines.add("listener.name.in." + name + "=" + value));
+        } else if (kind.startsWith("own")) {
+            lines.add("highwater.http.tls.certificate=" + own.pem());
+            lines.add("highwater.http.tls.key=" + own.pem());
+        }
+        if (kind.endsWith("authority")) {
+            lines.add("highwater.http.tls.trust=" + certificates.authority());
+        }
+        Broker broker = Broker.start(config(lines.toArray(String[]::new)), "a test", new StopRequest());
+        try {
+            lines.add("highwater.http.port=" + broker.ports().get("highwater.http.port"));
+
+            assertThat(RunningNode.report(config(lines.toArray(String[]::new))))
+                    .first()
+                    .asString()
+                    .matches("The node that runs here, at .*, is (not )?ready.*");
+            if (!kind.equals("none")) {
+                lines.add("highwater.http.tls.trust="
+                        + certificates.foreign("other").pem());
+                assertThat(RunningNode.report(config(lines.toArray(String[]::new))))
+                        .singleElement()
+                        .asString()
+                        .startsWith("warning: cannot ask the node that runs here");
+            }
+        } finally {
+            broker.stop();
         }
     }
 

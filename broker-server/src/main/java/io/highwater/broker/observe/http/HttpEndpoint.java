@@ -39,7 +39,7 @@ public final class HttpEndpoint {
     private static final int LONGEST_REQUEST_LINE = 1 << 16;
 
     /** With this parameter, {@code /readyz} has a further line for each condition. */
-    static final String VERBOSE = "verbose";
+    private static final String VERBOSE = "verbose";
 
     private static final int OK = 200;
     private static final int BAD_REQUEST = 400;

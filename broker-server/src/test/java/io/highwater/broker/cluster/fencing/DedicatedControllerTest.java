@@ -7,7 +7,6 @@ import io.highwater.broker.api.FakeControlPlane;
 import io.highwater.broker.api.Requests;
 import io.highwater.broker.api.TestCluster;
 import io.highwater.broker.boot.Broker;
-import io.highwater.broker.boot.RunningNode;
 import io.highwater.broker.boot.StopRequest;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.net.LogLines;
@@ -24,6 +23,10 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -92,7 +95,7 @@ class DedicatedControllerTest {
 
     @Test
     @Tag("long")
-    void theLogAndDoctorNameABrokerWhoseInterBrokerListenerItCannotReach() throws Exception {
+    void theLogAndTheReadinessCheckNameABrokerWhoseInterBrokerListenerItCannotReach() throws Exception {
         int quorumPort = freePort();
         BrokerConfig config = config(1, quorumPort, "controller", "CONTROLLER://127.0.0.1:" + quorumPort, Map.of());
         Broker.format(config);
@@ -118,7 +121,11 @@ class DedicatedControllerTest {
                                 .as("of the lines %s", log.lines())
                                 .filteredOn(line -> line.contains(clause))
                                 .hasSize(1));
-                assertThat(RunningNode.report(config)).anyMatch(line -> line.contains(clause));
+                URI ready = URI.create("http://127.0.0.1:" + config.http().port() + "/readyz?verbose");
+                assertThat(HttpClient.newHttpClient()
+                                .send(HttpRequest.newBuilder(ready).build(), BodyHandlers.ofString())
+                                .body())
+                        .contains(clause);
             } finally {
                 broker.kill();
             }

@@ -1,23 +1,15 @@
 package io.highwater.broker.cli.local;
 
-import io.highwater.broker.boot.Reason;
 import io.highwater.broker.boot.StartRefusedException;
 import io.highwater.broker.config.SettingsFile;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.PrintStream;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.CertificateFactory;
 import java.util.List;
 import java.util.stream.Collectors;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLSocketFactory;
-import javax.net.ssl.TrustManagerFactory;
 import org.apache.kafka.common.Uuid;
 
 /** The certificate authority of a secure cluster. It runs keytool, because the JDK has no API to sign certificates. */
@@ -100,22 +92,6 @@ public final class ClusterAuthority {
     /** Of all key stores. */
     String password() throws IOException {
         return Files.readString(file("password")).strip();
-    }
-
-    SSLSocketFactory trustingSockets() throws IOException {
-        try (InputStream pem = Files.newInputStream(file("ca.pem"))) {
-            KeyStore trusted = KeyStore.getInstance("PKCS12");
-            trusted.load(null, null);
-            trusted.setCertificateEntry(
-                    "ca", CertificateFactory.getInstance("X.509").generateCertificate(pem));
-            TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            trust.init(trusted);
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, trust.getTrustManagers(), null);
-            return context.getSocketFactory();
-        } catch (GeneralSecurityException e) {
-            throw new StartRefusedException("cannot read " + file("ca.pem") + ": " + Reason.of(e), e);
-        }
     }
 
     /** On Windows, a file keeps the rights of its folder. */

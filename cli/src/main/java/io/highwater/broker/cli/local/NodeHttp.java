@@ -1,28 +1,26 @@
 package io.highwater.broker.cli.local;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.highwater.broker.boot.Reason;
+import io.highwater.broker.boot.StartRefusedException;
+import io.highwater.broker.cli.client.HttpCalls;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.HttpURLConnection;
-import java.net.Proxy;
-import java.net.URI;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
-import javax.net.ssl.HttpsURLConnection;
-import javax.net.ssl.SSLSocketFactory;
-import org.jspecify.annotations.Nullable;
+import org.apache.kafka.common.KafkaException;
 
-/** Calls the HTTP ports of a cluster's nodes, never through a proxy. */
+/** Asks the nodes of a cluster's folder by their ids. */
 public final class NodeHttp {
     private static final Duration MAX_READY_CALL = Duration.ofSeconds(2);
-    private static final int MAX_BODY_BYTES = 1 << 20;
 
     private final ClusterFolder folder;
-    private @Nullable SSLSocketFactory tls;
+    private final HttpCalls calls;
 
     public NodeHttp(ClusterFolder folder) {
         this.folder = folder;
+        this.calls = new HttpCalls(
+                HttpCalls.trusting(folder.security().resolve("ca.pem").toString()), true);
     }
 
     boolean isReady(int id) throws IOException {
@@ -31,24 +29,14 @@ public final class NodeHttp {
 
     /** The body; empty if the node does not answer, or with an error. */
     public Optional<String> call(int id, String method, String path, Duration limit) throws IOException {
-        var connection =
-                (HttpURLConnection) URI.create(folder.url(id) + path).toURL().openConnection(Proxy.NO_PROXY);
-        if (connection instanceof HttpsURLConnection secured) {
-            if (tls == null) {
-                tls = new ClusterAuthority(folder).trustingSockets();
-            }
-            secured.setSSLSocketFactory(tls);
-        }
-        connection.setRequestMethod(method);
-        connection.setRequestProperty("Connection", "close");
-        connection.setConnectTimeout((int) limit.toMillis());
-        connection.setReadTimeout((int) limit.toMillis());
-        try (InputStream body = connection.getInputStream()) {
-            return Optional.of(new String(body.readNBytes(MAX_BODY_BYTES), UTF_8));
+        String url = folder.url(id) + path;
+        try {
+            HttpCalls.Answer answer = calls.call(method, url, Map.of(), (int) limit.toMillis());
+            return answer.status() < HttpURLConnection.HTTP_BAD_REQUEST ? Optional.of(answer.body()) : Optional.empty();
         } catch (IOException noAnswer) {
             return Optional.empty();
-        } finally {
-            connection.disconnect();
+        } catch (KafkaException e) {
+            throw new StartRefusedException("cannot use the cluster's authority: " + Reason.of(e), e);
         }
     }
 }
