@@ -7,8 +7,17 @@ set -euo pipefail
 export JAVA_OPTS="-Dsun.net.inetaddr.ttl=2 ${JAVA_OPTS:-}"
 
 # Prints a file's text as a string of JAAS inside a properties file. Each of the two takes one level of backslashes.
+# A properties file is Latin-1, so characters other than ASCII become escapes.
 quoted() {
-    printf '"%s"' "$(sed -e 's/[\"]/\\&/g' -e 's/\\/\\\\/g' "$1")"
+    local LC_ALL=C.UTF-8 text at code
+    text=\"$(sed -e 's/[\"]/\\&/g' -e 's/\\/\\\\/g' "$1")\"
+    for ((at = 0; at < ${#text}; at++)); do
+        printf -v code %d "'${text:at:1}"
+        if ((code < 0x80)); then printf %s "${text:at:1}"
+        elif ((code < 0x10000)); then printf '\\u%04x' "$code"
+        else printf '\\u%04x' $((0xd7c0 + (code >> 10))) $((0xdc00 + code % 0x400))
+        fi
+    done
 }
 
 # For stop.sh, backups, and commands that an operator runs in the pod.

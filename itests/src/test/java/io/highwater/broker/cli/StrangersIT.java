@@ -287,7 +287,7 @@ class StrangersIT {
         }
         if (!login.mechanism().isEmpty()) {
             values.put("logins", Map.of("secretName", "logins"));
-            pod.mount("logins/node", "of-node");
+            pod.mount("logins/node", "of-nöde\\\"€\ud83d\ude00");
             pod.mount("logins/" + NAME, "secret");
         }
         Map<String, String> own = new HashMap<>(settings);
