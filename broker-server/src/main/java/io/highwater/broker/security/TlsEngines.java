@@ -236,7 +236,26 @@ public final class TlsEngines implements AutoCloseable {
         if (current.factory.sslEngineFactory().shouldBeRebuilt(newConfigs)) {
             checkStores(newConfigs);
         }
-        current.factory.validateReconfiguration(newConfigs);
+        validate(newConfigs, Instant.now());
+    }
+
+    /** Kafka's rules for a change, except where they leave no way to the new stores. */
+    private void validate(Map<String, Object> newConfigs, Instant now) {
+        try {
+            current.factory.validateReconfiguration(newConfigs);
+        } catch (ConfigException e) {
+            if (!isFailedHandshake(e) || !(hasExpired(now) || addsAuthority(withStoresOf(newConfigs)))) {
+                throw e;
+            }
+            engines(withStoresOf(newConfigs)).factory.close(); // the new stores must fit each other
+        }
+    }
+
+    /** If so, each handshake with the stores in use fails. */
+    private boolean hasExpired(Instant now) {
+        List<X509Certificate> shown = certificates(current.factory);
+        return !shown.isEmpty()
+                && shown.stream().allMatch(one -> one.getNotAfter().toInstant().isBefore(now));
     }
 
     /**
@@ -257,14 +276,7 @@ public final class TlsEngines implements AutoCloseable {
             return false;
         }
         checkStores(next);
-        try {
-            factory.validateReconfiguration(newConfigs);
-        } catch (ConfigException e) {
-            // An expired certificate fails each handshake, so it could never be replaced.
-            if (!isFailedHandshake(e) || !(end(factory).isBefore(now) || addsAuthority(next))) {
-                throw e;
-            }
-        }
+        validate(newConfigs, now);
         Engines replacement = engines(next);
         Instant start = start(replacement.factory);
         if (start.isAfter(now)) {
@@ -388,7 +400,7 @@ public final class TlsEngines implements AutoCloseable {
         KeyStore store = factory.sslEngineFactory().keystore();
         try {
             for (String alias : store == null ? Collections.<String>emptyList() : Collections.list(store.aliases())) {
-                if (store.getCertificate(alias) instanceof X509Certificate certificate) {
+                if (store.isKeyEntry(alias) && store.getCertificate(alias) instanceof X509Certificate certificate) {
                     all.add(certificate);
                 }
             }
