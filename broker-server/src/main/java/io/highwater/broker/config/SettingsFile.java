@@ -26,8 +26,9 @@ public final class SettingsFile {
     /** The byte order mark of UTF-8. In files that were joined, it can begin any line. */
     private static final Pattern MARK = Pattern.compile("(?md)(?:^|(?<=\r))\u00ef\u00bb\u00bf");
 
-    /** A byte that Latin-1 has no character for, or the start of a character in UTF-8. */
-    private static final Pattern FOREIGN = Pattern.compile("[\u0080-\u009f]|[\u00c2-\u00f4][\u00a0-\u00bf]");
+    /** A byte that Latin-1 has no character for, or a character in UTF-8. */
+    private static final Pattern FOREIGN = Pattern.compile("[\u0080-\u009f]|[\u00c2-\u00df][\u00a0-\u00bf]"
+            + "|[\u00e0-\u00ef][\u00a0-\u00bf]{2}|[\u00f0-\u00f4][\u00a0-\u00bf]{3}");
 
     /** No character, so no setting has it. */
     private static final String TAG = "\uffff";

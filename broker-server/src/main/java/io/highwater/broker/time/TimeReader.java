@@ -82,7 +82,7 @@ public record TimeReader(@Nullable ZoneId zone, Instant now) {
         return ofCalendar(
                 text.replaceFirst("^\\[(.*)]$", "$1")
                         .replaceFirst("(:\\d\\d),(\\d)", "$1.$2") // the fraction in a log
-                        .replaceFirst("^(\\w{3} \\w{3} \\d+)( .*)( \\d{4})$", "$1$3$2") // date puts the year last
+                        .replaceFirst("^(\\w{3} \\w+ \\w+)( .*)( \\d{4})$", "$1$3$2") // date puts the year last
                         .replaceFirst("Z-[\\da-f]{8}$", "Z"), // the tag in the id of a backup
                 isBegin);
     }
@@ -100,7 +100,8 @@ public record TimeReader(@Nullable ZoneId zone, Instant now) {
 
     private Instant ofCalendar(String text, boolean isBegin) {
         if (text.matches("\\d\\d?/\\d\\d?/.*")) {
-            throw new DateTimeException("may not say which number is the month: write the date as 2026-12-29");
+            throw new DateTimeException(
+                    "has slashes, which leave open which number is the month: write the date as 2026-12-29");
         }
         ParsePosition end = new ParsePosition(0);
         TemporalAccessor local;

@@ -29,7 +29,7 @@ class SettingsFileTest {
     void aFileMeansWhatItsAuthorSeesOrIsRefusedAtItsLine(Charset charset) throws IOException {
         for (String mark : charset.name().startsWith("UTF") ? List.of("", "\ufeff") : List.of("")) {
             for (String end : List.of("\n", "\r\n", "\r")) {
-                for (String rack : List.of("a", "Zürich", "€", "Å", "注文", "😀")) {
+                for (String rack : List.of("a", "Zürich", "ä§1", "€", "Å", "注文", "😀")) {
                     if (!charset.newEncoder().canEncode(rack)) {
                         continue;
                     }

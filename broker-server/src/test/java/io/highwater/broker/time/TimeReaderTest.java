@@ -52,6 +52,7 @@ class TimeReaderTest {
                 "20261231T135800Z-12345678",
                 " [2026-12-31 13:58:00,000 UTC] ",
                 "Thu Dec 31 13:58:00 UTC 2026",
+                "Thu 31 Dec 14:58:00 CET 2026",
                 "Thu 31 Dec 2026 05:58:00 AM PST",
                 "Thu Dec 31 16:58:00 +03 2026",
                 "Thu Dec 31 05:58:00 AM PST 2026",
@@ -88,6 +89,7 @@ class TimeReaderTest {
         31.12.26 14:58 UTC               | cannot be read as a time
         2026-12-31 14:58 +0100 CET       | cannot be read as a time
         1798725480000000000              | unit is not clear
+        2026-12-31-14:00                 | that does not exist
         1.5h ago                         | cannot be read as a time
         5 ms ago                         | cannot be read as a time
         2 months ago                     | cannot be read as a time

@@ -110,17 +110,18 @@ final class BitnamiConventions {
                 ? List.<Path>of()
                 : List.of(older, files.mountedConfig().resolve("kraft"))) {
             Path file = folder.resolve(ImageFiles.SERVER_PROPERTIES);
-            if (Files.exists(file) && maySecure(file)) {
+            if (Files.exists(file) && isSecured(file)) {
                 throw misplaced(file);
             }
         }
     }
 
-    private static boolean maySecure(Path file) {
+    private static boolean isSecured(Path file) {
         try {
             return new DraftSettings(SettingsFile.read(file, Map.of())).isSecured();
         } catch (IOException e) {
-            return true;
+            throw new InvalidSettingException(
+                    file.toString(), "cannot see whether " + file + " has settings for security: " + e.getMessage());
         }
     }
 
