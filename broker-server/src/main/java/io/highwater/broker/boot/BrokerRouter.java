@@ -6,7 +6,6 @@ import io.highwater.broker.api.SecurityApi;
 import io.highwater.broker.api.cluster.ChangeVisibility;
 import io.highwater.broker.api.cluster.ClusterApis;
 import io.highwater.broker.api.cluster.ClusterServices;
-import io.highwater.broker.api.cluster.LeadersServing;
 import io.highwater.broker.api.cluster.PartitionAdmission;
 import io.highwater.broker.api.cluster.TopicAutoCreation;
 import io.highwater.broker.api.cluster.TopicChangeWatch;
@@ -40,7 +39,6 @@ import io.highwater.broker.replicas.UnconfirmedWrites;
 import io.highwater.broker.replicas.tier.TieredStorage;
 import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.ControlPlane;
-import io.highwater.controlplane.PartitionView;
 import io.highwater.coordination.runtime.StateTopicSettings;
 import io.highwater.wire.api.ListenerRole;
 import java.util.ArrayList;
@@ -112,7 +110,7 @@ final class BrokerRouter {
                 node.identity().clusterId(),
                 config,
                 controlPlane,
-                leaders(),
+                replicas.leaders(),
                 this::after,
                 node.network().longWork());
         ClusterApis.addTo(routes, cluster, creation, admission);
@@ -215,20 +213,6 @@ final class BrokerRouter {
                         loops::here),
                 sessions,
                 replicas.health().links());
-    }
-
-    private LeadersServing leaders() {
-        return new LeadersServing() {
-            @Override
-            public boolean isServing(PartitionView partition) {
-                return replicas.partitions().isServing(partition.topicId(), partition.index());
-            }
-
-            @Override
-            public boolean hasFailed(PartitionView partition) {
-                return replicas.partitions().hasFailed(partition.topicId(), partition.index());
-            }
-        };
     }
 
     private KnownCauses knownCauses() {

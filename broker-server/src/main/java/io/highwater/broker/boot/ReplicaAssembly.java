@@ -55,6 +55,7 @@ final class ReplicaAssembly {
     private final RemoteLogs remote;
     private final OwnHealth health;
     private final Partitions partitions;
+    private final ServingLeaders leaders;
     private final HealthWatch healthWatch;
     private final CurrentMoves moves = new CurrentMoves();
 
@@ -99,6 +100,7 @@ final class ReplicaAssembly {
         remote = TieringAssembly.create(node, this::partitions, this::peerRequests, status, steps);
         RecoveryServices recovery = recoveryServices(events, coordinators, steps);
         health = new OwnHealth(controlPlane, peers.refusedLogins()::brokers);
+        leaders = new ServingLeaders(atStart.nodeId(), this::partitions);
         partitions = new Partitions(
                 config,
                 controlPlane::image,
@@ -110,7 +112,8 @@ final class ReplicaAssembly {
                         new BatchValidator(),
                         health,
                         new ControllerLink(controlPlane, () -> config.current().getLong("log.dir.failure.timeout.ms")),
-                        RoleListener.all(List.of(scrubber, fetchers, beforeCoordinators, coordinators, remote)),
+                        RoleListener.all(
+                                List.of(leaders, scrubber, fetchers, beforeCoordinators, coordinators, remote)),
                         events,
                         node.metrics(),
                         remote),
@@ -124,6 +127,10 @@ final class ReplicaAssembly {
 
     Partitions partitions() {
         return partitions;
+    }
+
+    ServingLeaders leaders() {
+        return leaders;
     }
 
     ReadReplicas readReplicas() {

@@ -13,7 +13,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
-import org.apache.kafka.common.Node;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.internals.Topic;
@@ -162,7 +161,7 @@ final class DescribeTopicPartitionsHandler implements ApiHandler<DescribeTopicPa
         private DescribeTopicPartitionsResponsePartition partition(PartitionView partition) {
             return new DescribeTopicPartitionsResponsePartition()
                     .setPartitionIndex(partition.index())
-                    .setLeaderId(reachable.leader(partition).map(Node::id).orElse(PartitionView.NO_LEADER))
+                    .setLeaderId(reachable.leader(partition))
                     .setLeaderEpoch(partition.leaderEpoch())
                     .setReplicaNodes(partition.replicas())
                     .setIsrNodes(partition.inSyncReplicas())

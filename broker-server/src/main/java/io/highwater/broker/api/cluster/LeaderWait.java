@@ -98,7 +98,7 @@ public final class LeaderWait {
 
     /** Whether all leaders of this topic on this broker accept records. */
     boolean serves(TopicView topic) {
-        return topic.partitions().stream().allMatch(this::serves);
+        return leaders.areAllServing(topic) || topic.partitions().stream().allMatch(this::serves);
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.highwater.broker.api.cluster;
 
 import io.highwater.controlplane.PartitionView;
+import io.highwater.controlplane.TopicView;
 
 /** Tells which partitions of this broker accept records. */
 @FunctionalInterface
@@ -15,6 +16,11 @@ public interface LeadersServing {
      * Whether the partition should be on this broker, but its log could not be opened. Never waits. Any thread.
      */
     default boolean hasFailed(PartitionView partition) {
+        return false;
+    }
+
+    /** True only if each partition of the topic that this broker leads {@link #isServing}. Faster than asking for each. */
+    default boolean areAllServing(TopicView topic) {
         return false;
     }
 }

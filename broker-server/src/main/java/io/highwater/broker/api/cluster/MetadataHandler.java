@@ -327,8 +327,14 @@ final class MetadataHandler implements ApiHandler<MetadataRequestData> {
     private MetadataResponseTopic topic(TopicView topic, ReachableReplicas reachable, short version, boolean wantsAll) {
         List<MetadataResponsePartition> partitions =
                 new ArrayList<>(topic.partitions().size());
+        LeadersServing leaders = services.leaders();
+        boolean areAllServing = leaders.areAllServing(topic);
         for (int i = 0; i < topic.partitions().size(); i++) {
-            partitions.add(partition(topic.partitions().get(i), reachable, version, wantsAll));
+            PartitionView each = topic.partitions().get(i);
+            boolean hidesLeader = !areAllServing
+                    && each.leader() == nodeId
+                    && (wantsAll ? leaders.hasFailed(each) : !leaders.isServing(each));
+            partitions.add(partition(each, reachable, version, hidesLeader));
         }
         return new MetadataResponseTopic()
                 .setName(topic.name())
@@ -338,23 +344,19 @@ final class MetadataHandler implements ApiHandler<MetadataRequestData> {
     }
 
     private MetadataResponsePartition partition(
-            PartitionView partition, ReachableReplicas reachable, short version, boolean wantsAll) {
+            PartitionView partition, ReachableReplicas reachable, short version, boolean hidesLeader) {
         boolean onlyReachable = version < NULL_MEANS_ALL_FROM;
         List<Integer> replicas = onlyReachable ? reachable.reachable(partition.replicas()) : partition.replicas();
         List<Integer> inSync =
                 onlyReachable ? reachable.reachable(partition.inSyncReplicas()) : partition.inSyncReplicas();
-        LeadersServing leaders = services.leaders();
-        boolean hidesLeader = partition.leader() == nodeId
-                && !leaders.isServing(partition)
-                && (!wantsAll || leaders.hasFailed(partition));
-        Optional<Node> leader = hidesLeader ? Optional.empty() : reachable.leader(partition);
+        int leader = hidesLeader ? PartitionView.NO_LEADER : reachable.leader(partition);
         Errors error = hidesLeader
                 ? Errors.LEADER_NOT_AVAILABLE
-                : error(partition, reachable, version, leader.isPresent(), replicas, inSync);
+                : error(partition, reachable, version, leader != PartitionView.NO_LEADER, replicas, inSync);
         return new MetadataResponsePartition()
                 .setErrorCode(error.code())
                 .setPartitionIndex(partition.index())
-                .setLeaderId(leader.map(Node::id).orElse(PartitionView.NO_LEADER))
+                .setLeaderId(leader)
                 .setLeaderEpoch(partition.leaderEpoch())
                 .setReplicaNodes(replicas)
                 .setIsrNodes(inSync)

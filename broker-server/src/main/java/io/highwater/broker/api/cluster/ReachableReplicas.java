@@ -4,24 +4,27 @@ import io.highwater.controlplane.BrokerView;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.PartitionView;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Optional;
-import org.apache.kafka.common.Node;
+import java.util.Map;
 import org.apache.kafka.common.Uuid;
 
 /**
  * The replicas of partitions, as a client of one listener can reach them.
  *
- * @param image the cluster
- * @param listener the client's listener
+ * @param listening the brokers that have the client's listener, also fenced ones
  */
-record ReachableReplicas(ClusterImage image, String listener) {
+record ReachableReplicas(ClusterImage image, String listener, Map<Integer, BrokerView> listening) {
+    ReachableReplicas(ClusterImage image, String listener) {
+        this(image, listener, new HashMap<>());
+        image.brokers().stream()
+                .filter(broker -> broker.endpoints().containsKey(listener))
+                .forEach(broker -> listening.put(broker.id(), broker));
+    }
 
-    /**
-     * The leader's address for the client; empty if there is no leader, or if it does not have the client's listener.
-     */
-    Optional<Node> leader(PartitionView partition) {
-        return node(partition.leader());
+    /** {@link PartitionView#NO_LEADER} also if the leader does not have the client's listener. */
+    int leader(PartitionView partition) {
+        return listening.containsKey(partition.leader()) ? partition.leader() : PartitionView.NO_LEADER;
     }
 
     /** Whether that broker is registered. */
@@ -52,16 +55,8 @@ record ReachableReplicas(ClusterImage image, String listener) {
         return offline;
     }
 
-    private Optional<Node> node(int brokerId) {
-        BrokerView broker = image.broker(brokerId);
-        return broker == null ? Optional.empty() : broker.node(listener);
-    }
-
-    private boolean isOffline(int brokerId, Uuid directory) {
-        BrokerView broker = image.broker(brokerId);
-        return broker == null
-                || broker.fenced()
-                || !broker.endpoints().containsKey(listener)
-                || !broker.isOnline(directory);
+    private boolean isOffline(Integer brokerId, Uuid directory) {
+        BrokerView broker = listening.get(brokerId);
+        return broker == null || broker.fenced() || !broker.isOnline(directory);
     }
 }
