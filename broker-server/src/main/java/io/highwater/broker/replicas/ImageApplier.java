@@ -11,9 +11,14 @@ import io.highwater.replication.recovery.OpeningRules;
 import io.highwater.replication.recovery.ReplicaMetadata;
 import io.vertx.core.Future;
 import java.io.IOException;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListSet;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
@@ -44,6 +49,10 @@ final class ImageApplier {
 
     /** Replicas that are not created again, because they may be in a directory that the start has left out. */
     private final Set<TopicIdPartition> leftOut = new HashSet<>();
+
+    /** See {@link #hurry}. Only partitions that the metadata have; each change of a partition empties it. */
+    private final NavigableSet<TopicPartition> awaited = new ConcurrentSkipListSet<>(
+            Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition));
 
     ImageApplier(ReplicaServices shared, ReplicaStore store, ReplicaRoles roles, ReplicaReopening reopening) {
         this.image = shared.image();
@@ -77,13 +86,13 @@ final class ImageApplier {
                 services.metrics().traffic().forget(topic.name());
             }
         }
+        Map<TopicPartition, PartitionView> rest = new HashMap<>();
+        change.changedPartitions().forEach(changed -> rest.put(changed.after().topicPartition(), changed.after()));
         for (PartitionChange changed : change.changedPartitions()) {
-            PartitionView view = changed.after();
-            try {
-                apply(view);
-            } catch (RuntimeException | AssertionError e) {
-                LOG.error("[{}] the new metadata could not be applied: {}", view.topicPartition(), view, e);
+            for (TopicPartition first = awaited.pollFirst(); first != null; first = awaited.pollFirst()) {
+                applyOrLog(rest.remove(first));
             }
+            applyOrLog(rest.remove(changed.after().topicPartition()));
         }
         for (ConfigResource resource : change.changedConfigs()) {
             if (resource.type() == ConfigResource.Type.TOPIC) {
@@ -91,6 +100,22 @@ final class ImageApplier {
             }
         }
         services.roles().onRolesGiven();
+    }
+
+    /** A write waits for this partition, so it comes before the others of the change that is being applied. Any thread. */
+    void hurry(TopicPartition partition) {
+        awaited.add(partition);
+    }
+
+    private void applyOrLog(@Nullable PartitionView view) {
+        if (view == null) {
+            return;
+        }
+        try {
+            apply(view);
+        } catch (RuntimeException | AssertionError e) {
+            LOG.error("[{}] the new metadata could not be applied: {}", view.topicPartition(), view, e);
+        }
     }
 
     /** Tries again what has failed, for example because a disk was full. */

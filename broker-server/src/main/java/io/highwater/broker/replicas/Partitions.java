@@ -214,6 +214,11 @@ public final class Partitions implements ImageListener, AutoCloseable {
         return map.becomingLeader(topic, topicId, index);
     }
 
+    /** See {@link ImageApplier#hurry}. */
+    public void hurry(PartitionView partition) {
+        images.hurry(partition.topicPartition());
+    }
+
     @Override
     public void onChange(ImageChange change) {
         // New settings hold at once: the applier may still be opening partitions of an earlier image.

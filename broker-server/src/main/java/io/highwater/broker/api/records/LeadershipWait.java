@@ -77,6 +77,7 @@ final class LeadershipWait {
             overdue = new Overdue(Objects.requireNonNullElse(newest(awaited.element()), awaited.element()), limitMs);
             done.complete();
         } else {
+            partitions.hurry(awaited.element());
             delays.after(
                     Math.min(leftMs, BACKOFF.backoff(polls)),
                     () -> poll(awaited, startNanos, limitMs, polls + 1, done));

@@ -220,6 +220,21 @@ class WritesAheadOfRolesTest {
                 .isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
     }
 
+    @Test
+    void aPartitionThatAWriteWaitsForIsOpenedBeforeTheOtherNewOnes() {
+        applyAgain = node.stopApplying();
+        node.create("orders", 3);
+        var body = new ProduceRequestData().setAcks((short) 1).setTimeoutMs(TIMEOUT_MS);
+        var last = new PartitionProduceData().setIndex(2).setRecords(batch(Producer.PLAIN));
+        body.topicData().add(new TopicProduceData().setName("orders").setPartitionData(List.of(last)));
+        Future<ApiMessage> response = handler.handle(request(ApiKeys.PRODUCE, BY_NAME, body), body);
+
+        applyAgain.run();
+
+        assertThat(error(response)).isEqualTo(Errors.NONE);
+        assertThat(node.roles).containsSequence("orders-2 leads", "orders-0 leads", "orders-1 leads");
+    }
+
     private TopicView leadOnlyInMetadata(Change change) {
         TopicView earlier = change == Change.CREATED ? null : node.create("orders", 1);
         if (change == Change.ELECTED) {
