@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
@@ -338,7 +339,11 @@ public final class ProducerStates {
 
     /** All producers, in no order; a copy. */
     public List<ActiveProducer> producers() {
-        return producers.values().stream().map(ProducerState::describe).toList();
+        List<ActiveProducer> all = new ArrayList<>(producers.size());
+        for (ProducerState state : producers.values()) {
+            all.add(state.describe());
+        }
+        return all;
     }
 
     /** The producer, if it has a transaction open. Null also while a repair may still correct that. */
