@@ -81,6 +81,11 @@ public final class LogView implements LogOffsets {
         throw new KafkaStorageException(why);
     }
 
+    /** Grows whenever records of the log are removed or replaced. */
+    long version() {
+        return (long) truncations + removals;
+    }
+
     @Override
     public long logStartOffset() {
         return start.log();

@@ -10,6 +10,7 @@ import io.highwater.controlplane.BrokerView;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.PartitionView;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -118,6 +119,8 @@ final class RemoteLag {
         }
         List<CompletableFuture<?>> asked = new ArrayList<>();
         byLeader.forEach((id, led) -> {
+            // So that the leader opens each segment once.
+            led.sort(Comparator.comparing(Position::topic).thenComparingInt(Position::partition));
             BrokerView leader = now.broker(id);
             for (int from = 0, i = 0; leader != null && from < led.size() && i < MOST_QUESTIONS; i++) {
                 int to = Math.min(led.size(), from + InspectionRequest.MOST_POSITIONS);
