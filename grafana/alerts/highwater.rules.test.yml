@@ -645,6 +645,21 @@ tests:
         eval_time: 16m
         exp_samples: []
 
+  - name: segments are evicted all the time, in one burst, or seldom
+    interval: 15s
+    input_series:
+      - {series: 'highwater_log_segment_evictions_total{job="hw",instance="b1"}', values: '0+1500x60 90000x40'}
+      - {series: 'highwater_log_segment_evictions_total{job="hw",instance="b2"}', values: '0x4 50000x96'}
+      - {series: 'highwater_log_segment_evictions_total{job="hw",instance="b3"}', values: '0+15x100'}
+    promql_expr_test:
+      - expr: ALERTS{alertname="SegmentsEvicted",alertstate="firing"}
+        eval_time: 13m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="SegmentsEvicted",alertstate="firing",job="hw",instance="b1",severity="warning"}', value: 1}
+      - expr: ALERTS{alertname="SegmentsEvicted",alertstate="firing"}
+        eval_time: 22m
+        exp_samples: []
+
   - name: all kinds of state count together
     interval: 15s
     input_series:

@@ -307,6 +307,14 @@ groups:
           summary: "{{ $labels.instance }} closes connections to make room for new ones"
           description: "It has as many as its open files, its heap or max.connections allow."
           runbook: "The log names the limit and the addresses. Stop a client that leaks connections, or raise the limit."
+      - alert: SegmentsEvicted
+        expr: sum by (job, instance) (rate(highwater_log_segment_evictions_total[5m])) > 10
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} keeps closing segments to open others"
+          description: "Its busy partitions need more files or memory mappings than it may have, which slows writes and reads."
+          runbook: "Raise ulimit -n, vm.max_map_count and, if it is set, highwater.log.max.open.segments. Or move partitions to other brokers."
       - alert: StateNearLimit
         expr: sum by (job, instance) (highwater_state_bytes) / sum by (job, instance) (highwater_state_max_bytes) > 0.8
         for: 5m

@@ -3,7 +3,7 @@ package io.highwater.broker.backup;
 import io.highwater.broker.backup.store.BackupCatalog;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.partition.RoleView;
-import io.highwater.broker.replicas.OpenSegmentLimit;
+import io.highwater.broker.replicas.ProcessLimits;
 import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.coordination.txn.CommitHold;
@@ -164,7 +164,7 @@ final class Cut implements AutoCloseable {
                     Objects.requireNonNull(log.replica().log().directory().getParent()), kept.bytes(), Long::sum);
         }
         if (keptSegments > 0
-                && keptSegments > OpenSegmentLimit.of(services.config().current()) / OPEN_SEGMENTS_PART) {
+                && keptSegments > ProcessLimits.of(services.config().current()).ownFiles() / OPEN_SEGMENTS_PART) {
             return keptSegments + " deleted segments that were not uploaded yet keep too many files open";
         }
         return keptBytes.entrySet().stream()

@@ -82,7 +82,7 @@ final class LimitAssembly {
             long nextMs = watch.onTick(Clock.SYSTEM.monotonicMs(), maxBytes());
             pool.setMaxBytes(maxBytes());
             inBudget.resize(limit.usedBytes());
-            partitions.limitSmallSegments(limit.maxSmallSegments());
+            partitions.openSegments().limitSmallSegments(limit.maxSmallSegments());
             if (limit.isFull(StateKind.PRODUCERS)) {
                 partitions.hosted().forEach(each -> each.producers().forgetThoseWithoutRecords());
             }

@@ -17,9 +17,10 @@ import io.highwater.broker.net.ListenerSettings;
 import io.highwater.broker.net.NetworkContext;
 import io.highwater.broker.net.ReachedAddress;
 import io.highwater.broker.net.SocketSettings;
-import io.highwater.broker.replicas.OpenSegmentLimit;
+import io.highwater.broker.replicas.ProcessLimits;
 import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.access.Authorizer;
+import io.highwater.storage.segment.OpenSegmentLimit;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.HashMap;
@@ -64,12 +65,8 @@ final class NetworkSettings {
     }
 
     private static ConnectionLimits connectionLimits(BrokerConfig config, MemoryBudget memory) {
-        int segments = OpenSegmentLimit.of(config);
-        if (segments < config.getInt("highwater.log.max.open.segments")) {
-            LOG.warn(
-                    "highwater.log.max.open.segments is lowered to {}; raise ulimit -n and vm.max_map_count", segments);
-        }
-        int capacity = ConnectionCapacity.of(OpenSegmentLimit.maxFiles(), segments);
+        OpenSegmentLimit segments = ProcessLimits.of(config);
+        int capacity = ConnectionCapacity.of(segments.maxFiles(), segments.ownFiles());
         return new ConnectionLimits(limits(config), capacity, memory.pool(Pool.CONNECTIONS), Clock.SYSTEM);
     }
 

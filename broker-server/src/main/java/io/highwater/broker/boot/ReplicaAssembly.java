@@ -7,12 +7,14 @@ import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.LiveConfig;
 import io.highwater.broker.coordinator.Coordinators;
 import io.highwater.broker.disk.DiskWorkers;
+import io.highwater.broker.inspection.Condition;
 import io.highwater.broker.limits.memory.HeapBound;
 import io.highwater.broker.limits.quota.ReplicationThrottle;
 import io.highwater.broker.metrics.CleanerMetrics;
 import io.highwater.broker.metrics.FetcherMetrics;
 import io.highwater.broker.metrics.QuotaMetrics;
 import io.highwater.broker.metrics.ScrubMetrics;
+import io.highwater.broker.net.ConnectionLimits;
 import io.highwater.broker.partition.PartitionEvents;
 import io.highwater.broker.partition.PartitionServices;
 import io.highwater.broker.partition.RemoteLogs;
@@ -23,6 +25,7 @@ import io.highwater.broker.replicas.ArrivingReplica;
 import io.highwater.broker.replicas.DirectoryView;
 import io.highwater.broker.replicas.ImageMembership;
 import io.highwater.broker.replicas.Partitions;
+import io.highwater.broker.replicas.ProcessLimits;
 import io.highwater.broker.replicas.cleaner.LogCleaner;
 import io.highwater.broker.replicas.diskwatch.DiskWatch;
 import io.highwater.broker.replicas.fetcher.ReplicaFetchers;
@@ -36,6 +39,8 @@ import io.highwater.broker.replicas.recovery.Scrubber;
 import io.highwater.broker.time.Clock;
 import io.highwater.broker.time.DeadlineWheel;
 import io.highwater.controlplane.ControlPlane;
+import io.highwater.storage.segment.EvictionWatch;
+import io.highwater.storage.segment.FileLoan;
 import io.highwater.storage.validation.BatchValidator;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
@@ -119,6 +124,13 @@ final class ReplicaAssembly {
                         remote),
                 recovery,
                 cause -> stopRequest.byFault("no log directory can be used any more: " + cause, null));
+        ConnectionLimits connections = node.network().connections();
+        connections.lend(new FileLoan(
+                connections,
+                partitions.openSegments(),
+                ProcessLimits.of(atStart).loan(),
+                task -> disk.run(task::run).toCompletionStage(),
+                Clock.SYSTEM::monotonicMs));
         measurePartitions();
         steps.done("partitions", () -> closePartitions(stopRequest), partitions::abandon);
         healthWatch = createHealthWatch(fetchers, status, steps);
@@ -273,6 +285,8 @@ final class ReplicaAssembly {
                 status::warn);
         status.conditions().add(() -> DiskWatch.conditions(partitions.disks()));
         status.conditions().add(partitions::conditions);
+        EvictionWatch evictions = new EvictionWatch(partitions.openSegments()::evictions, Clock.SYSTEM::monotonicMs);
+        status.conditions().add(() -> evictions.isEvicting() ? List.of(Condition.SEGMENTS_EVICTED) : List.of());
         status.conditions().add(health::conditions);
         status.conditions().add(peers.refusedLogins()::conditions);
         steps.done("the watch of its health", watch::close);

@@ -82,6 +82,9 @@ public enum Cause {
     REPLICAS_OFFLINE(Section.NODES, "Replicas have failed, although their log directory works."),
     MEMORY_SHORT(Section.NODES, "Clients have waited for a memory pool."),
     STATE_LIMIT(Section.NODES, "A broker has no room for new state, such as groups or partitions."),
+    SEGMENTS_EVICTED(
+            Section.NODES,
+            "For 30 s, a broker has closed more than ten segments a second because it [lacks files or mappings](limits.md#open-segments)."),
     STATE_TOPIC_MISSING(
             Section.NODES,
             "The controller has refused to create the topic of groups, of transactions or of share groups. Usually its replication factor is higher than the number of brokers."),

@@ -14,6 +14,12 @@ import java.util.List;
  * @param remedy what helps to end it, in sentences; or empty
  */
 public record Condition(String cause, String subject, String severity, String text, String remedy) {
+    public static final Condition SEGMENTS_EVICTED = trouble(
+            Cause.SEGMENTS_EVICTED,
+            "open segments",
+            "it keeps closing segments to open others, which slows writes and reads",
+            "Raise ulimit -n, vm.max_map_count and, if it is set, highwater.log.max.open.segments.");
+
     /** Nodes exchange the names. */
     public enum Severity {
         /** The node serves, but not all clients as it should. */

@@ -84,6 +84,7 @@ final class AcceptQueue {
             refuse(waiting.removeFromLongest());
             limits.setWaiting(this, waiting.size());
         }
+        limits.onSockets(acceptor);
         if (waiting.size() > 0 && !isCheckScheduled) {
             isCheckScheduled = true;
             var unused = acceptor.schedule(this::passStuckLoops, STUCK_MS, TimeUnit.MILLISECONDS);

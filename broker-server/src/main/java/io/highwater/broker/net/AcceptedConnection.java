@@ -9,6 +9,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.vertx.core.Future;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.Objects;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -120,6 +121,8 @@ final class AcceptedConnection implements ConnectionQueue.QueuedConnection {
             ChannelFuture unused = channel.close();
             return;
         }
+        network.connections()
+                .onSockets(Objects.requireNonNullElse(channel.parent(), channel).eventLoop());
         network.metrics().opened(listener);
         channel.closeFuture().addListener(closed -> {
             network.connections().closed(origin);

@@ -7,10 +7,12 @@ import io.highwater.broker.limits.quota.AddressRates;
 import io.highwater.broker.security.RefusedClientLog;
 import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.quota.RateBucket;
+import io.highwater.storage.segment.FileLoan;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ScheduledExecutorService;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -18,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * Limits the number and the rate of connections, and keeps enough file descriptors for the logs. Shared by all
  * listeners. Any thread. New limits apply to new connections.
  */
-public final class ConnectionLimits {
+public final class ConnectionLimits implements FileLoan.Lender {
     private final Map<Origin, Integer> openByOrigin = new ConcurrentHashMap<>();
     private final Map<AcceptQueue, Integer> waitingForLoop = new ConcurrentHashMap<>();
     private final int maxSockets;
@@ -29,6 +31,7 @@ public final class ConnectionLimits {
     private final ConnectionQueue queue;
     private final AddressRates addressRates = new AddressRates();
     private volatile Limits limits;
+    private volatile @Nullable FileLoan loan;
 
     /** The controller of a node counts apart from its broker, as in Kafka: the broker itself is one of its clients. */
     record Origin(InetAddress address, boolean callsController) {}
@@ -94,6 +97,39 @@ public final class ConnectionLimits {
         this.capacity = capacity;
         this.queue = new ConnectionQueue(limits, memory, clock);
         this.limits = limits;
+    }
+
+    /** From now on, the loan learns of new sockets. */
+    public void lend(FileLoan files) {
+        loan = files;
+    }
+
+    @Override
+    public int capacity() {
+        return capacity;
+    }
+
+    @Override
+    public int sockets() {
+        return waitingForLoop.values().stream().reduce(open(), Integer::sum);
+    }
+
+    @Override
+    public void setPaused(boolean isPaused) {
+        queue.setPaused(isPaused);
+    }
+
+    @Override
+    public void keepWithin(int connections) {
+        queue.keepWithin(connections);
+    }
+
+    /** See {@link FileLoan#onSockets}. */
+    void onSockets(ScheduledExecutorService loop) {
+        FileLoan lending = loan;
+        if (lending != null) {
+            lending.onSockets(loop);
+        }
     }
 
     /** Changes the limits. */

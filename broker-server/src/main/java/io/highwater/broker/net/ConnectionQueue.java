@@ -38,6 +38,7 @@ final class ConnectionQueue {
     private final Clock clock;
     private Limits limits;
     private Rate rate;
+    private boolean isPaused;
     /** Changed under the lock, and read without it before each read of a socket. */
     private final AtomicInteger open = new AtomicInteger();
 
@@ -169,7 +170,7 @@ final class ConnectionQueue {
                 tasks.add(next::admit);
             }
             boolean before = accepting;
-            accepting = waiting.isEmpty();
+            accepting = waiting.isEmpty() && !isPaused;
             // Repeated while the listener should not accept, because Netty accepts again after an error.
             if (!before || !accepting) {
                 tasks.add(onAccepting);
@@ -241,6 +242,14 @@ final class ConnectionQueue {
                 queue.own = limits.of(queue.listener);
                 queue.ownRate = new Rate(queue.own.perSecond());
             }
+        }
+        admitWaiting();
+    }
+
+    /** While paused, no listener accepts. The sockets that they have accepted are still admitted. */
+    void setPaused(boolean paused) {
+        synchronized (this) {
+            isPaused = paused;
         }
         admitWaiting();
     }

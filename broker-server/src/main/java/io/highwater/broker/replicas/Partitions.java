@@ -18,6 +18,7 @@ import io.highwater.controlplane.PartitionView;
 import io.highwater.replication.WriteWaits;
 import io.highwater.storage.dir.CleanShutdown;
 import io.highwater.storage.dir.LogDirectory;
+import io.highwater.storage.segment.OpenSegmentLimit;
 import io.highwater.storage.segment.OpenSegments;
 import io.highwater.storage.segment.PageCacheClock;
 import io.vertx.core.Future;
@@ -125,7 +126,10 @@ public final class Partitions implements ImageListener, AutoCloseable {
                 new ReplicaDescriptions(services.nodeId(), applied, placement, settings, recovery.brokerEpoch()),
                 settings,
                 new ReplicaWork(services.disk(), applier),
-                new OpenSegments(OpenSegmentLimit.of(config.current()), new PageCacheClock(services.clock()::nanos)),
+                new OpenSegments(
+                        ProcessLimits.of(config.current()).ownFiles(),
+                        OpenSegmentLimit.mappings(),
+                        new PageCacheClock(services.clock()::nanos)),
                 services,
                 new Recoveries(host, services, recovery, config, applier));
         services.metrics().disk().watchSegments(shared.openSegments()::count, shared.openSegments()::evictions);
@@ -403,9 +407,9 @@ public final class Partitions implements ImageListener, AutoCloseable {
                 directory.fullOf());
     }
 
-    /** See {@link OpenSegments#limitSmallSegments}. */
-    public void limitSmallSegments(long ofEachLog) {
-        shared.openSegments().limitSmallSegments(ofEachLog);
+    /** Of all logs. */
+    public OpenSegments openSegments() {
+        return shared.openSegments();
     }
 
     /** The disks of the working log directories, and that of the metadata log if it has a directory of its own. */

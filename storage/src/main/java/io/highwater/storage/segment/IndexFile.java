@@ -143,6 +143,10 @@ final class IndexFile {
         return region != null;
     }
 
+    synchronized int retiredMappings() {
+        return retired.size();
+    }
+
     int maxEntries() throws IOException {
         return mapped().sizeBytes() / entrySize;
     }

@@ -227,6 +227,10 @@ final class LogFile implements Closeable {
         return current != null && current.sizeBytes() >= end ? current : map(end);
     }
 
+    synchronized int retiredMappings() {
+        return retired.size();
+    }
+
     /** Whether {@link #mapped} has nothing to do for so many bytes. */
     boolean isMapped(long sizeBytes) {
         MappedRegion current = region;

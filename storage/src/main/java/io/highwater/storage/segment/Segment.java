@@ -145,6 +145,7 @@ public final class Segment {
             space.prepareFor(sizeBytes(), sizeBytes, aborts);
             readFirstTimestamp();
             loadLastPage();
+            handles.countAgain();
         });
     }
 

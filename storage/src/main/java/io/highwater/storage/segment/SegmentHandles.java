@@ -23,7 +23,10 @@ final class SegmentHandles {
     private int pins;
     private boolean idle;
     private boolean isTxnIndexCounted;
-    private boolean hasSecondChance;
+    private int retiredMappings;
+
+    /** Null while it is closed: a broker may have millions of closed segments. */
+    private OpenSegments.@Nullable Entry entry;
 
     /** Null once it is done. It runs under the lock of {@link #indexes}. */
     private volatile @Nullable Action check;
@@ -102,24 +105,41 @@ final class SegmentHandles {
 
     /** Whether a pin would keep the limit of open segments. */
     boolean hasRoom() {
-        return open || cache.makeRoom(this);
+        return open || cache.makeRoom(this, 1);
     }
 
     void pin() {
         if (!open) {
-            cache.makeRoom(this);
+            cache.makeRoom(this, 1);
         }
         synchronized (this) {
             pins++;
             idle = false;
-            hasSecondChance = true;
             boolean hasTxnIndex = indexes.txns().exists();
             if (!open || hasTxnIndex != isTxnIndexCounted) {
                 open = true;
                 isTxnIndexCounted = hasTxnIndex;
-                cache.add(this, hasTxnIndex);
+                count();
             }
         }
+    }
+
+    /** For a caller with a pin, who may have added a mapping or a transaction index. Closes others if need be. */
+    void countAgain() {
+        int retired = logFile.retiredMappings() + indexes.retiredMappings();
+        synchronized (this) {
+            retiredMappings = retired;
+            isTxnIndexCounted = indexes.txns().exists();
+            count();
+        }
+        cache.makeRoom(this, 0);
+    }
+
+    private void count() {
+        if (entry == null) {
+            entry = new OpenSegments.Entry(this);
+        }
+        cache.put(entry, isTxnIndexCounted ? 2 : 1, OpenSegments.MAPPINGS_PER_SEGMENT + retiredMappings);
     }
 
     /** Takes a pin, unless the files are closed. */
@@ -169,13 +189,6 @@ final class SegmentHandles {
         check = () -> {
             throw new IOException(logFile.path() + " was closed, because too many segments are open");
         };
-    }
-
-    /** Whether it was used since the last call. */
-    synchronized boolean takeSecondChance() {
-        boolean had = hasSecondChance;
-        hasSecondChance = false;
-        return had;
     }
 
     /** Whether it was not used since the last call. */
@@ -243,7 +256,11 @@ final class SegmentHandles {
     }
 
     private void close() {
-        cache.remove(this);
+        if (entry != null) {
+            cache.remove(entry);
+        }
+        entry = null;
+        retiredMappings = 0;
         try (logFile) {
             indexes.close();
         } catch (IOException e) {

@@ -86,6 +86,10 @@ record SegmentIndexes(OffsetIndex offsets, TimeIndex times, AbortedTxnIndex txns
         return offsets.file().isReserved(more) && times.file().isReserved(more) && (!aborts || txns.isOpen());
     }
 
+    int retiredMappings() {
+        return offsets.file().retiredMappings() + times.file().retiredMappings();
+    }
+
     boolean isFull() throws IOException {
         return offsets.isFull() || times.isFull();
     }

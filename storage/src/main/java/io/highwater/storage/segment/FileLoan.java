@@ -1,0 +1,111 @@
+package io.highwater.storage.segment;
+
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+
+/**
+ * Lends the files that connections leave free to segments, and takes them back for new connections. Closing a segment
+ * may need a sync, so some files stay free. If a burst uses those up too, the listeners stop accepting until segments
+ * are closed. Any thread.
+ */
+public final class FileLoan {
+    /** If no file comes back for so long, as when a disk hangs, idle connections make room for new ones. */
+    public static final long PATIENCE_MS = 5_000;
+
+    private static final long CHECK_MS = 5;
+    private static final int SPARE_PART = 32;
+
+    private final Lender connections;
+    private final OpenSegments segments;
+    private final Terms terms;
+    private final Function<Runnable, CompletionStage<?>> workers;
+    private final LongSupplier monotonicMs;
+    private final int files;
+    private volatile boolean isShrinking;
+
+    // Guarded by this.
+    private boolean isPaused;
+    private int fewestBorrowed;
+    private long progressAtMs;
+
+    /** The connections of a node. */
+    public interface Lender {
+        /** The most connections. */
+        int capacity();
+
+        /** The sockets that have a file now. Takes no lock. */
+        int sockets();
+
+        /** While paused, no listener accepts. */
+        void setPaused(boolean isPaused);
+
+        /** Closes some idle connections if more than so many are open. */
+        void keepWithin(int connections);
+    }
+
+    /**
+     * What segments may borrow.
+     *
+     * @param max the most files
+     * @param sharedFiles the most that they may have together with connections
+     */
+    public record Terms(int max, long sharedFiles) {}
+
+    /** The loan begins at once. */
+    public FileLoan(
+            Lender connections,
+            OpenSegments segments,
+            Terms terms,
+            Function<Runnable, CompletionStage<?>> workers,
+            LongSupplier monotonicMs) {
+        this.connections = connections;
+        this.segments = segments;
+        this.terms = terms;
+        this.workers = workers;
+        this.monotonicMs = monotonicMs;
+        this.files = (int) Math.min(connections.capacity(), terms.sharedFiles());
+        segments.borrow(this::lent);
+    }
+
+    private int freeFiles() {
+        return files - connections.sockets();
+    }
+
+    /** How many files segments may borrow now. */
+    private int lent() {
+        return Math.max(0, Math.min(terms.max(), freeFiles() - files / SPARE_PART));
+    }
+
+    /** There may be more sockets now. Later checks run on the loop, which is the one that accepts. */
+    public synchronized void onSockets(ScheduledExecutorService loop) {
+        if (!isPaused) {
+            fewestBorrowed = Integer.MAX_VALUE;
+            check(loop);
+        }
+    }
+
+    private synchronized void check(ScheduledExecutorService loop) {
+        int borrowed = segments.borrowedFiles();
+        if (borrowed > lent() && !isShrinking) {
+            isShrinking = true;
+            var unused = workers.apply(segments::shrink).whenComplete((done, failure) -> isShrinking = false);
+        }
+        if (borrowed < fewestBorrowed) {
+            fewestBorrowed = borrowed;
+            progressAtMs = monotonicMs.getAsLong();
+        } else if (monotonicMs.getAsLong() - progressAtMs >= PATIENCE_MS) {
+            connections.keepWithin(Math.max(0, files - borrowed));
+        }
+        boolean wasPaused = isPaused;
+        isPaused = borrowed > Math.max(0, freeFiles()) && connections.sockets() > 0;
+        if (isPaused != wasPaused) {
+            connections.setPaused(isPaused);
+        }
+        if (isPaused) {
+            var unused = loop.schedule(() -> check(loop), CHECK_MS, TimeUnit.MILLISECONDS);
+        }
+    }
+}
