@@ -391,23 +391,31 @@ public final class TransactionCoordination extends ShardCoordinator<TransactionS
 
     /** One transactional id; while its transaction ends, with the partitions that have no marker yet. */
     public CompletableFuture<DescribeTransactionsResponseData.TransactionState> describe(String id) {
-        if (id.isEmpty()) {
-            return CompletableFuture.completedFuture(undescribed(id, Errors.INVALID_REQUEST));
-        }
-        return this.<DescribeTransactionsResponseData.TransactionState>read("DescribeTransaction", id, shard -> {
-                    TransactionState state = shard.find(id);
-                    return state == null
-                            ? undescribed(id, Errors.TRANSACTIONAL_ID_NOT_FOUND)
-                            : TransactionListing.describe(
-                                    id, state, shard.markers().waiting(id));
-                })
+        return read("DescribeTransaction", id, shard -> described(shard, id))
                 .exceptionally(failure -> undescribed(id, errorOf(failure)));
     }
 
+    /** The same for many ids. */
+    public CompletableFuture<Map<String, DescribeTransactionsResponseData.TransactionState>> describe(Set<String> ids) {
+        return readEach(
+                "DescribeTransactions",
+                ids,
+                TransactionCoordination::described,
+                (id, failure) -> undescribed(id, errorOf(failure)));
+    }
+
+    private static DescribeTransactionsResponseData.TransactionState described(TransactionShard shard, String id) {
+        TransactionState state = shard.find(id);
+        return state == null
+                ? undescribed(id, Errors.TRANSACTIONAL_ID_NOT_FOUND)
+                : TransactionListing.describe(id, state, shard.markers().waiting(id));
+    }
+
+    /** An empty id is invalid, wherever its partition is. */
     private static DescribeTransactionsResponseData.TransactionState undescribed(String id, Errors error) {
         return new DescribeTransactionsResponseData.TransactionState()
                 .setTransactionalId(id)
-                .setErrorCode(error.code());
+                .setErrorCode((id.isEmpty() ? Errors.INVALID_REQUEST : error).code());
     }
 
     /** The transactional ids coordinated here that pass the filters of the request. */

@@ -7,9 +7,9 @@ import io.highwater.broker.coordinator.txn.OutcomeQuery;
 import io.highwater.controlplane.access.Access;
 import io.highwater.coordination.txn.TransactionCoordination;
 import io.vertx.core.Future;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.DescribeTransactionsRequestData;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData;
@@ -36,26 +36,26 @@ final class DescribeTransactionsHandler implements ApiHandler<DescribeTransactio
         if (OutcomeQuery.isIn(body) && request.allows(Access.toCluster(AclOperation.CLUSTER_ACTION))) {
             return TransactionApis.answer(OutcomeQuery.of(body).answerBy(transactions));
         }
-        List<CompletableFuture<TransactionState>> states = new ArrayList<>();
-        body.transactionalIds().forEach(id -> states.add(describe(request, id)));
-        return TransactionApis.answer(CompletableFuture.allOf(states.toArray(new CompletableFuture<?>[0]))
+        Set<String> allowed = body.transactionalIds().stream()
+                .filter(id -> request.allows(Access.toTransactions(AclOperation.DESCRIBE, id)))
+                .collect(Collectors.toSet());
+        return TransactionApis.answer(transactions
+                .describe(allowed)
                 .thenApplyAsync(
-                        all -> {
-                            DescribeTransactionsResponseData response = new DescribeTransactionsResponseData();
-                            states.forEach(state -> response.transactionStates().add(visible(request, state.join())));
-                            return response;
-                        },
+                        states -> new DescribeTransactionsResponseData()
+                                .setTransactionStates(body.transactionalIds().stream()
+                                        .map(id -> visible(
+                                                request,
+                                                Objects.requireNonNullElseGet(states.get(id), () -> denied(id))))
+                                        .toList()),
                         request.authorizerThreads()));
     }
 
-    private CompletableFuture<TransactionState> describe(ApiRequest request, String id) {
+    private static TransactionState denied(String id) {
         Access access = Access.toTransactions(AclOperation.DESCRIBE, id);
-        if (!request.allows(access)) {
-            return CompletableFuture.completedFuture(new TransactionState()
-                    .setTransactionalId(id)
-                    .setErrorCode(access.errorIfDenied().code()));
-        }
-        return transactions.describe(id);
+        return new TransactionState()
+                .setTransactionalId(id)
+                .setErrorCode(access.errorIfDenied().code());
     }
 
     private static TransactionState visible(ApiRequest request, TransactionState state) {

@@ -11,6 +11,7 @@ import io.highwater.broker.api.groups.OneStatePartition;
 import io.highwater.broker.coordinator.txn.OpenTransactionsQuery;
 import io.highwater.broker.coordinator.txn.OutcomeQuery;
 import io.highwater.controlplane.ImageBuilder;
+import io.highwater.controlplane.access.Access;
 import io.highwater.controlplane.access.Authorizer;
 import io.highwater.coordination.txn.Orphan;
 import io.highwater.coordination.txn.TransactionCoordination;
@@ -84,6 +85,27 @@ class DescribeTransactionsHandlerTest {
     void aPartitionThatIsNotLoadedHereMakesTheResponseIncomplete() {
         assertThat(OpenTransactionsQuery.isComplete(ask(new OpenTransactionsQuery(Set.of(0, 1), Set.of(8L), false))))
                 .isFalse();
+    }
+
+    @Test
+    void eachIdGetsItsOwnAnswerInTheOrderOfTheRequest() {
+        List<String> ids = List.of("unknown", "secret", ID, "");
+        Access secret = Access.toTransactions(AclOperation.DESCRIBE, "secret");
+
+        var response = ask(
+                new DescribeTransactionsRequestData().setTransactionalIds(ids),
+                Requests.allowing(access -> !access.equals(secret)));
+
+        assertThat(response.transactionStates())
+                .extracting(TransactionState::transactionalId)
+                .isEqualTo(ids);
+        assertThat(response.transactionStates())
+                .extracting(state -> Errors.forCode(state.errorCode()))
+                .containsExactly(
+                        Errors.TRANSACTIONAL_ID_NOT_FOUND,
+                        Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
+                        Errors.NONE,
+                        Errors.INVALID_REQUEST);
     }
 
     @Test
