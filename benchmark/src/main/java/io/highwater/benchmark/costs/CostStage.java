@@ -41,7 +41,7 @@ public enum CostStage {
         return this == FEW_FILES ? product.after(List.of("prlimit", "--nofile=4096")) : product;
     }
 
-    /** @param length the factor for times and repetitions */
+    /** The turns of one input. The length is the factor for times and repetitions. */
     public Alternation alternation(double length) {
         return this == KILLED
                 ? new Alternation(0, 0, (int) Math.ceil(length), 0)
