@@ -95,10 +95,13 @@ public final class SettingsFile {
                     + " To keep what Kafka has read, escape each byte instead, such as \\u00c3\\u00bc";
         }
         String bytes = escaped(name) + "=" + escaped(ofKafka);
-        return meant.contains("\ufffd")
-                ? "Write them as \\uXXXX escapes. To keep what has been read so far, write " + bytes
-                : "Write " + escaped(name) + "=" + escaped(meant) + " or, if Kafka has used this file, " + bytes
-                        + (name.matches(".*\\.(dirs?|store)") ? " (take the one that has the data)" : "");
+        if (meant.contains("\ufffd")) {
+            return "Write them as \\uXXXX escapes. To keep what has been read so far, write " + bytes;
+        }
+        String letters = escaped(name) + "=" + escaped(meant);
+        return name.matches(".*\\.(dirs?|store)")
+                ? "Look which of these two has the data, and write that one: " + letters + " or " + bytes
+                : "Write " + letters + " or, if the file has been read as Latin-1 so far, " + bytes;
     }
 
     /**

@@ -83,6 +83,7 @@ public record TimeReader(@Nullable ZoneId zone, Instant now) {
                 text.replaceFirst("^\\[(.*)]$", "$1")
                         .replaceFirst("(:\\d\\d),(\\d)", "$1.$2") // the fraction in a log
                         .replaceFirst("^(\\w{3} \\w+ \\w+)( .*)( \\d{4})$", "$1$3$2") // date puts the year last
+                        .replaceFirst("([-+]\\d{4}) \\(?[A-Z]{2,5}\\)?$", "$1") // Go and mail add a name
                         .replaceFirst("Z-[\\da-f]{8}$", "Z"), // the tag in the id of a backup
                 isBegin);
     }
@@ -108,7 +109,7 @@ public record TimeReader(@Nullable ZoneId zone, Instant now) {
         try {
             local = LOCAL.parse(text + " ", end);
         } catch (DateTimeException e) {
-            throw new DateTimeException("has a date or a time of day that does not exist", e);
+            throw new DateTimeException("has a wrong weekday, or a date or a time of day that does not exist", e);
         }
         LocalDate date = local.query(TemporalQueries.localDate());
         LocalTime time = local.query(TemporalQueries.localTime());

@@ -53,6 +53,8 @@ class TimeReaderTest {
                 " [2026-12-31 13:58:00,000 UTC] ",
                 "Thu Dec 31 13:58:00 UTC 2026",
                 "Thu 31 Dec 14:58:00 CET 2026",
+                "2026-12-31 14:58:00 +0100 CET",
+                "Thu, 31 Dec 2026 14:58:00 +0100 (CET)",
                 "Thu 31 Dec 2026 05:58:00 AM PST",
                 "Thu Dec 31 16:58:00 +03 2026",
                 "Thu Dec 31 05:58:00 AM PST 2026",
@@ -82,12 +84,11 @@ class TimeReaderTest {
         2026-12-31 24:61Z                | time of day that does not exist
         20261231                         | unit is not clear
         2026-12-31T14:58:00Z 01:00       | cannot be read as a time
-        Fri, 31 Dec 2026 13:58:00 GMT    | that does not exist
+        Fri, 31 Dec 2026 13:58:00 GMT    | a wrong weekday
         2026-12-31 14:58 pm UTC          | that does not exist
         2026-12-31 14 UTC                | cannot be read as a time
         2026/12/31 14:58 UTC             | cannot be read as a time
         31.12.26 14:58 UTC               | cannot be read as a time
-        2026-12-31 14:58 +0100 CET       | cannot be read as a time
         1798725480000000000              | unit is not clear
         2026-12-31-14:00                 | that does not exist
         1.5h ago                         | cannot be read as a time
