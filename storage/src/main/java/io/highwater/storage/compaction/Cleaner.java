@@ -170,6 +170,9 @@ public final class Cleaner {
 
     private void requireReadable(RecordBatch batch) {
         Codecs.requireForRecords(batch);
+        if (RecordWeights.atMost(batch) <= settings.maxBatchBytes()) {
+            return;
+        }
         long heapBytes = RecordWeights.of(batch).totalBytes();
         if (heapBytes > settings.maxBatchBytes()) {
             throw new RecordTooLargeException("the records of the batch that ends at offset " + batch.lastOffset()

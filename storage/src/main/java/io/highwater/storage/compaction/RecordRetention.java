@@ -95,7 +95,7 @@ final class RecordRetention extends MemoryRecords.RecordFilter {
             withoutKey++;
             return false;
         }
-        return record.offset() >= newest.get(record.key()) && (record.hasValue() || isTombstoneKept(batch));
+        return !newest.isReplaced(record) && (record.hasValue() || isTombstoneKept(batch));
     }
 
     private boolean isTombstoneKept(RecordBatch batch) {

@@ -17,6 +17,11 @@ public record RecordWeights(long totalBytes, long mostHeaderBytes) {
 
     private static final RecordDecompressor DECOMPRESSOR = new RecordDecompressor();
 
+    /** A limit of {@link #totalBytes} that needs only the batch's header. A record or a header has two bytes or more. */
+    public static long atMost(RecordBatch batch) {
+        return batch.isCompressed() ? Long.MAX_VALUE : batch.sizeInBytes() * (1L + OBJECT_BYTES / 2);
+    }
+
     /** Of a damaged batch, up to the damage, which its reader finds. A batch in an old format counts only its size. */
     public static RecordWeights of(RecordBatch batch) {
         Integer count = batch.countOrNull();
