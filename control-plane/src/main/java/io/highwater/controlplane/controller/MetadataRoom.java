@@ -14,6 +14,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.loader.LoaderManifest;
+import org.apache.kafka.image.loader.LoaderManifestType;
 import org.apache.kafka.image.publisher.MetadataPublisher;
 
 /**
@@ -51,9 +52,13 @@ final class MetadataRoom implements MetadataPublisher {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // equality would compare all metadata
     public void onMetadataUpdate(MetadataDelta delta, MetadataImage next, LoaderManifest manifest) {
         if (MetadataWeights.changes(delta)) {
-            Map<Kind, Long> weights = MetadataWeights.of(next);
+            // The delta of a snapshot does not name all that it removes.
+            Map<Kind, Long> weights = manifest.type() == LoaderManifestType.SNAPSHOT || delta.image() != image
+                    ? MetadataWeights.of(next)
+                    : MetadataWeights.after(used, delta, next);
             synchronized (this) {
                 used = weights;
             }

@@ -3,6 +3,8 @@ package io.highwater.controlplane.controller;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.clients.admin.ScramMechanism;
@@ -16,6 +18,10 @@ import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.kafka.image.AclsDelta;
+import org.apache.kafka.image.ClientQuotasDelta;
+import org.apache.kafka.image.ConfigurationsDelta;
+import org.apache.kafka.image.DelegationTokenDelta;
 import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
 import org.jspecify.annotations.Nullable;
@@ -62,25 +68,45 @@ final class MetadataWeights {
     }
 
     static Map<Kind, Long> of(MetadataImage image) {
+        return of(image, null);
+    }
+
+    /**
+     * The weights of the next image, from only the entries that have changed.
+     *
+     * @param before of the image that the delta changes
+     */
+    static Map<Kind, Long> after(Map<Kind, Long> before, MetadataDelta delta, MetadataImage next) {
+        Map<Kind, Long> sums = of(next, delta);
+        before.forEach((kind, bytes) -> add(sums, kind, bytes));
+        of(delta.image(), delta).forEach((kind, bytes) -> sums.merge(kind, -bytes, Long::sum));
+        return sums;
+    }
+
+    /** @param only if not null, only the entries that it names count */
+    private static Map<Kind, Long> of(MetadataImage image, @Nullable MetadataDelta only) {
         Map<Kind, Long> sums = new EnumMap<>(Kind.class);
-        image.configs()
-                .resourceData()
+        part(image.configs().resourceData(), only, MetadataDelta::configsDelta, ConfigurationsDelta::changes)
                 .forEach((resource, settings) -> add(sums, kindOf(resource), of(resource, settings.data())));
-        image.acls()
-                .acls()
+        part(image.acls().acls(), only, MetadataDelta::aclsDelta, AclsDelta::changes)
                 .values()
                 .forEach(acl -> add(sums, Kind.CLUSTER, ofAcl(acl.resourceName(), acl.principal(), acl.host())));
-        image.clientQuotas()
-                .entities()
+        part(image.clientQuotas().entities(), only, MetadataDelta::clientQuotasDelta, ClientQuotasDelta::changes)
                 .keySet()
                 .forEach(entity -> add(sums, Kind.CLUSTER, ofAll(entity.entries().values().stream())));
         image.scram()
                 .mechanisms()
-                .values()
-                .forEach(users ->
-                        users.forEach((name, user) -> add(sums, Kind.CLUSTER, ofUser(name, user.salt().length))));
-        image.delegationTokens()
-                .tokens()
+                .forEach((mechanism, users) -> part(
+                                users,
+                                only,
+                                MetadataDelta::scramDelta,
+                                scram -> scram.changes().get(mechanism))
+                        .forEach((name, user) -> add(sums, Kind.CLUSTER, ofUser(name, user.salt().length))));
+        part(
+                        image.delegationTokens().tokens(),
+                        only,
+                        MetadataDelta::delegationTokenDelta,
+                        DelegationTokenDelta::changes)
                 .values()
                 .forEach(token -> add(
                         sums,
@@ -89,6 +115,21 @@ final class MetadataWeights {
                                 token.tokenInformation().ownerAsString(),
                                 token.tokenInformation().renewersAsString().stream())));
         return sums;
+    }
+
+    private static <K, V, D> Map<K, V> part(
+            Map<K, V> all,
+            @Nullable MetadataDelta only,
+            Function<MetadataDelta, @Nullable D> section,
+            Function<D, @Nullable Map<K, ?>> changes) {
+        if (only == null) {
+            return all;
+        }
+        Map<K, V> part = new HashMap<>();
+        Optional.ofNullable(section.apply(only))
+                .map(changes)
+                .ifPresent(changed -> changed.keySet().forEach(key -> part.computeIfAbsent(key, all::get)));
+        return part;
     }
 
     /** Only kinds that grow have an entry. */

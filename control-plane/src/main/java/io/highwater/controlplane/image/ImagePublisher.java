@@ -17,6 +17,7 @@ import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicDelta;
 import org.apache.kafka.image.TopicsDelta;
 import org.apache.kafka.image.loader.LoaderManifest;
+import org.apache.kafka.image.loader.LoaderManifestType;
 import org.apache.kafka.image.publisher.MetadataPublisher;
 import org.jspecify.annotations.Nullable;
 
@@ -55,7 +56,11 @@ public final class ImagePublisher implements MetadataPublisher {
     @Override
     public void onMetadataUpdate(MetadataDelta delta, MetadataImage newImage, LoaderManifest manifest) {
         ClusterImage before = image;
-        KRaftImage after = new KRaftImage(newImage, topicViews, before instanceof KRaftImage last ? last : null);
+        KRaftImage after = new KRaftImage(
+                newImage,
+                topicViews,
+                before instanceof KRaftImage last ? last : null,
+                manifest.type() == LoaderManifestType.SNAPSHOT ? null : delta);
         ImageChange change = change(delta, newImage, before, after);
         image = after;
         appliedRecordMs = newImage.provenance().lastContainedLogTimeMs();

@@ -20,6 +20,7 @@ import java.util.Set;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.image.MetadataDelta;
 import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.TopicImage;
 import org.apache.kafka.metadata.BrokerRegistration;
@@ -38,14 +39,22 @@ final class KRaftImage implements ClusterImage {
     private final Map<Integer, BrokerView> brokers;
     private final ClientQuotas quotas;
 
-    /** @param before the previous image; its brokers and quotas are used again if none of them has changed */
-    KRaftImage(MetadataImage image, TopicViews topicViews, @Nullable KRaftImage before) {
+    /**
+     * @param before the previous image; what has not changed of its brokers and quotas is used again
+     * @param delta from that image; null for a snapshot, whose delta does not name all that it removes
+     */
+    KRaftImage(MetadataImage image, TopicViews topicViews, @Nullable KRaftImage before, @Nullable MetadataDelta delta) {
         this.image = image;
         this.topicViews = topicViews;
         this.brokers = before != null && sameBrokers(before.image, image) ? before.brokers : views(image);
-        this.quotas = before != null && sameQuotas(before.image, image)
-                ? before.quotas
-                : new ClientQuotas(image.clientQuotas());
+        if (before == null || delta == null || !sameQuotas(before.image, delta.image())) {
+            this.quotas = new ClientQuotas(image.clientQuotas());
+        } else if (delta.clientQuotasDelta() == null) {
+            this.quotas = before.quotas;
+        } else {
+            this.quotas = before.quotas.after(
+                    image.clientQuotas(), delta.clientQuotasDelta().changes().keySet());
+        }
     }
 
     // Identity, because equality would compare every broker; the library keeps the object when nothing changes.

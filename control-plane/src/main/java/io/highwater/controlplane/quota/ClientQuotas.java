@@ -5,11 +5,13 @@ import java.net.UnknownHostException;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.message.DescribeClientQuotasRequestData;
 import org.apache.kafka.common.message.DescribeClientQuotasResponseData;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.requests.ApiError;
+import org.apache.kafka.image.ClientQuotaImage;
 import org.apache.kafka.image.ClientQuotasImage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -23,7 +25,10 @@ public final class ClientQuotas {
     private static final Logger LOG = LoggerFactory.getLogger(ClientQuotas.class);
 
     private final ClientQuotasImage image;
-    private final Map<QuotaKind, Map<ClientQuotaEntity, Double>> ofClients = new EnumMap<>(QuotaKind.class);
+
+    /** How many users and client ids have a quota of each kind; none is 0. */
+    private final Map<QuotaKind, Integer> ofClients = new EnumMap<>(QuotaKind.class);
+
     private final Map<InetAddress, Double> ofAddresses = new HashMap<>();
     private @Nullable Double ofOtherAddresses;
 
@@ -70,17 +75,52 @@ public final class ClientQuotas {
     /** The quotas of an image. */
     public ClientQuotas(ClientQuotasImage image) {
         this.image = image;
-        image.entities()
-                .forEach((entity, quotas) -> quotas.quotas().forEach((name, value) -> {
-                    QuotaKind kind = QuotaKind.of(name);
-                    if (entity.entries().containsKey(ClientQuotaEntity.IP)) {
-                        addAddress(entity.entries().get(ClientQuotaEntity.IP), value);
-                    } else if (kind != null) {
-                        ofClients
-                                .computeIfAbsent(kind, absent -> new HashMap<>())
-                                .put(entity, value);
-                    }
-                }));
+        image.entities().forEach((entity, quotas) -> {
+            if (isAddress(entity)) {
+                quotas.quotas()
+                        .values()
+                        .forEach(value -> addAddress(entity.entries().get(ClientQuotaEntity.IP), value));
+            } else {
+                count(quotas.quotas(), 1);
+            }
+        });
+    }
+
+    private ClientQuotas(ClientQuotas before, ClientQuotasImage image, Set<ClientQuotaEntity> changedClients) {
+        this.image = image;
+        ofClients.putAll(before.ofClients);
+        ofAddresses.putAll(before.ofAddresses);
+        ofOtherAddresses = before.ofOtherAddresses;
+        for (ClientQuotaEntity entity : changedClients) {
+            count(quotasOf(before.image, entity), -1);
+            count(quotasOf(image, entity), 1);
+        }
+    }
+
+    /** The quotas of an image that differs from this one only in these entities. */
+    public ClientQuotas after(ClientQuotasImage next, Set<ClientQuotaEntity> changed) {
+        // Several names can mean one address.
+        return changed.stream().anyMatch(ClientQuotas::isAddress)
+                ? new ClientQuotas(next)
+                : new ClientQuotas(this, next, changed);
+    }
+
+    private static boolean isAddress(ClientQuotaEntity entity) {
+        return entity.entries().containsKey(ClientQuotaEntity.IP);
+    }
+
+    private static Map<String, Double> quotasOf(ClientQuotasImage image, ClientQuotaEntity entity) {
+        ClientQuotaImage quotas = image.entities().get(entity);
+        return quotas == null ? Map.of() : quotas.quotas();
+    }
+
+    private void count(Map<String, Double> quotas, int change) {
+        for (String name : quotas.keySet()) {
+            QuotaKind kind = QuotaKind.of(name);
+            if (kind != null && ofClients.merge(kind, change, Integer::sum) == 0) {
+                ofClients.remove(kind);
+            }
+        }
     }
 
     private void addAddress(@Nullable String address, double value) {
@@ -110,15 +150,14 @@ public final class ClientQuotas {
      * only quotas of its user.
      */
     public @Nullable QuotaLimit of(QuotaKind kind, String user, String clientId) {
-        Map<ClientQuotaEntity, Double> quotas = ofClients.get(kind);
-        if (quotas == null) {
+        if (!ofClients.containsKey(kind)) {
             return null;
         }
         for (Rank rank : Rank.values()) {
             if (rank.clientId != Part.ANY && clientId.isEmpty()) {
                 continue;
             }
-            Double perSecond = quotas.get(rank.entity(user, clientId));
+            Double perSecond = quotasOf(image, rank.entity(user, clientId)).get(kind.settingName());
             if (perSecond != null) {
                 QuotaOwner owner =
                         new QuotaOwner(rank.user == Part.ANY ? "" : user, rank.clientId == Part.ANY ? "" : clientId);

@@ -4,12 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.PartitionChange;
+import io.highwater.controlplane.quota.ClientQuotas;
+import io.highwater.controlplane.quota.QuotaKind;
 import java.lang.management.ManagementFactory;
 import java.lang.ref.WeakReference;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.util.Collection;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.metadata.ClientQuotaRecord;
 import org.apache.kafka.common.metadata.PartitionChangeRecord;
 import org.apache.kafka.common.metadata.PartitionRecord;
 import org.apache.kafka.common.metadata.RemoveTopicRecord;
@@ -59,6 +65,36 @@ class ImagePublisherTest {
 
         System.gc();
         assertThat(view.get()).isNull();
+    }
+
+    @Test
+    void quotasThatFollowTheChangesEqualThoseOfTheWholeImage() throws UnknownHostException {
+        Random random = new Random(1);
+        InetAddress address = InetAddress.getByName("10.0.0.1");
+        MetadataImage image = MetadataImage.EMPTY;
+        for (int step = 1; step <= 500; step++) {
+            MetadataDelta delta = new MetadataDelta.Builder().setImage(image).build();
+            String type = List.of("user", "client-id", "ip").get(random.nextInt(3));
+            QuotaKind rate = random.nextBoolean() ? QuotaKind.PRODUCE : QuotaKind.FETCH;
+            QuotaKind changed = type.equals("ip") ? QuotaKind.CONNECTION : rate;
+            delta.replay(new ClientQuotaRecord()
+                    .setEntity(List.of(new ClientQuotaRecord.EntityData()
+                            .setEntityType(type)
+                            .setEntityName(random.nextBoolean() ? "10.0.0.1" : null)))
+                    .setKey(changed.settingName())
+                    .setValue(step)
+                    .setRemove(random.nextInt(4) > 0));
+
+            image = publish(image, delta);
+
+            ClientQuotas followed = publisher.image().clientQuotas();
+            ClientQuotas whole = new ClientQuotas(image.clientQuotas());
+            assertThat(followed.limitClients()).isEqualTo(whole.limitClients());
+            assertThat(followed.connectionsPerSecond(address)).isEqualTo(whole.connectionsPerSecond(address));
+            for (QuotaKind kind : QuotaKind.values()) {
+                assertThat(followed.of(kind, "10.0.0.1", "app")).isEqualTo(whole.of(kind, "10.0.0.1", "app"));
+            }
+        }
     }
 
     private static MetadataDelta deleted(MetadataImage image, Uuid id) {
