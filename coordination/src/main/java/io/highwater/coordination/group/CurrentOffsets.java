@@ -2,6 +2,7 @@ package io.highwater.coordination.group;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
@@ -9,6 +10,7 @@ import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequest
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponsePartitions;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseTopics;
+import org.apache.kafka.coordinator.group.OffsetAndMetadata;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,9 +32,12 @@ public final class CurrentOffsets {
      * The response to a request, which is the library's own if the request names its topics.
      *
      * @param stored the library's response to a request, always from the same state
+     * @param latest by topic and partition, from the newest state; null if there is none
      */
     public OffsetFetchResponseGroup fetch(
-            OffsetFetchRequestGroup request, Function<OffsetFetchRequestGroup, OffsetFetchResponseGroup> stored) {
+            OffsetFetchRequestGroup request,
+            Function<OffsetFetchRequestGroup, OffsetFetchResponseGroup> stored,
+            BiFunction<String, Integer, @Nullable OffsetAndMetadata> latest) {
         OffsetFetchResponseGroup response = stored.apply(request);
         if (request.topics() != null) {
             return response;
@@ -41,14 +46,30 @@ public final class CurrentOffsets {
         for (OffsetFetchResponseTopics topic : response.topics()) {
             Uuid id = topicIds.apply(topic.name());
             if (id != null) {
-                OffsetFetchRequestGroup named = request.duplicate().setTopics(List.of(byId(topic, id)));
-                retainSame(topic, stored.apply(named).topics().get(0));
+                if (!isLatestOf(id, topic, latest)) {
+                    OffsetFetchRequestGroup named = request.duplicate().setTopics(List.of(byId(topic, id)));
+                    retainSame(topic, stored.apply(named).topics().get(0));
+                }
                 if (!topic.partitions().isEmpty()) {
                     current.add(topic);
                 }
             }
         }
         return response.setTopics(current);
+    }
+
+    /** The usual case, which needs no second response: each listed offset is the newest one of the topic with this id. */
+    private static boolean isLatestOf(
+            Uuid id,
+            OffsetFetchResponseTopics listed,
+            BiFunction<String, Integer, @Nullable OffsetAndMetadata> latest) {
+        for (OffsetFetchResponsePartitions partition : listed.partitions()) {
+            OffsetAndMetadata offset = latest.apply(listed.name(), partition.partitionIndex());
+            if (offset == null || offset.committedOffset != partition.committedOffset() || !id.equals(offset.topicId)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private static OffsetFetchRequestTopics byId(OffsetFetchResponseTopics topic, Uuid id) {

@@ -473,9 +473,14 @@ public final class GroupCoordination extends Coordinator<GroupCoordinatorService
 
     /** Whether an open transaction is about to change one of these offsets, which were required to be stable. */
     public static boolean hasUnstable(OffsetFetchResponseGroup group) {
-        return group.topics().stream()
-                .flatMap(topic -> topic.partitions().stream())
-                .anyMatch(partition -> partition.errorCode() == Errors.UNSTABLE_OFFSET_COMMIT.code());
+        for (var topic : group.topics()) {
+            for (var partition : topic.partitions()) {
+                if (partition.errorCode() == Errors.UNSTABLE_OFFSET_COMMIT.code()) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     /** Removes committed offsets of topics that no member subscribes. */

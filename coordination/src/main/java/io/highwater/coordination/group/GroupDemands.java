@@ -1,14 +1,11 @@
 package io.highwater.coordination.group;
 
-import io.highwater.coordination.runtime.RecordWeight;
 import io.highwater.coordination.runtime.StateAccount;
 import io.highwater.coordination.runtime.StateRoom.Need;
 import io.highwater.coordination.share.ShareCoordination;
 import java.nio.ByteBuffer;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
@@ -209,7 +206,12 @@ final class GroupDemands {
         final StateAccount account;
         final boolean isOutsider;
         final boolean isNew;
-        final Set<OffsetCommitKey> offsets = new HashSet<>();
+        final StateAccount.Additions offsets;
+        String offsetTopic = "";
+
+        @Nullable
+        ByteBuffer offsetKey;
+
         long bytes;
         Need need = Need.UPKEEP;
 
@@ -217,6 +219,7 @@ final class GroupDemands {
         Growth(String id, StateAccount account, boolean isOutsider, boolean isNew) {
             this.id = id;
             this.account = account;
+            this.offsets = account.new Additions();
             this.isOutsider = isOutsider;
             this.isNew = isNew;
         }
@@ -229,14 +232,18 @@ final class GroupDemands {
             bytes += Math.max(0, memberBytes - unrecorded.bytes(id, memberId));
         }
 
-        /** An offset that is named again counts as new, because the coordinator makes a record of each. */
+        /** An offset that is named again counts as new, because the coordinator makes a record of each. Hot. */
         void addOffset(String topic, int partition, @Nullable String metadata) {
-            OffsetCommitKey key = new OffsetCommitKey().setTopic(topic).setPartition(partition);
-            RecordWeight weight = GroupWeights.offset((long) OFFSET_RECORD_BYTES
+            if (offsetKey == null || !topic.equals(offsetTopic)) {
+                offsetTopic = topic;
+                offsetKey = encode(new OffsetCommitKey().setTopic(topic));
+            }
+            offsetKey.putInt(offsetKey.limit() - Integer.BYTES, partition); // the key's last field
+            long weight = GroupWeights.offsetBytes((long) OFFSET_RECORD_BYTES
                     + id.length()
                     + topic.length()
                     + (metadata == null ? 0 : metadata.length()));
-            bytes += offsets.add(key) ? account.growth(encode(key), weight) : weight.bytes();
+            bytes += offsets.growth(offsetKey, weight);
             need = isOutsider ? Need.EXTENSION : Need.UPKEEP;
         }
 

@@ -16,7 +16,6 @@ import org.apache.kafka.coordinator.common.runtime.CoordinatorRuntimeMetrics;
 import org.apache.kafka.coordinator.common.runtime.MultiThreadedEventProcessor;
 import org.apache.kafka.coordinator.common.runtime.PartitionWriter;
 import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
-import org.apache.kafka.coordinator.group.GroupCoordinatorRecordSerde;
 import org.apache.kafka.coordinator.group.GroupCoordinatorService;
 import org.apache.kafka.coordinator.group.GroupCoordinatorShard;
 import org.apache.kafka.coordinator.group.GroupShardBuilder;
@@ -39,7 +38,7 @@ record GroupEngine(int nodeId, GroupShardBuilder.Shared shared, Timer timer, Coo
                 .withCoordinatorShardBuilderSupplier(() -> new GroupShardBuilder(shared))
                 .withLoader(loader)
                 .withPartitionWriter(writer)
-                .withSerializer(new GroupCoordinatorRecordSerde())
+                .withSerializer(new GroupSerializer())
                 .withCompression(
                         Compression.of(config.offsetTopicCompressionType()).build())
                 .withAppendLingerMs(config.appendLingerMs())

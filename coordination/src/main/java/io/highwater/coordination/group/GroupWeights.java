@@ -74,7 +74,7 @@ final class GroupWeights implements RecordWeight.Scale {
         short type = key.getShort(key.position());
         int keyBytes = key.remaining();
         if (type == CoordinatorRecordType.OFFSET_COMMIT.id()) {
-            return offset((long) keyBytes + value.remaining());
+            return RecordWeight.of(offsetBytes((long) keyBytes + value.remaining()));
         }
         if (type == CoordinatorRecordType.LEGACY_OFFSET_COMMIT.id()) {
             return RecordWeight.NONE; // its tombstone has another key
@@ -83,8 +83,8 @@ final class GroupWeights implements RecordWeight.Scale {
     }
 
     /** @param recordBytes of key and value */
-    static RecordWeight offset(long recordBytes) {
-        return RecordWeight.of(OFFSET_BYTES + 2 * Math.max(0, recordBytes - TEXT_IN_OFFSET_BYTES));
+    static long offsetBytes(long recordBytes) {
+        return OFFSET_BYTES + 2 * Math.max(0, recordBytes - TEXT_IN_OFFSET_BYTES);
     }
 
     RecordWeight weigh(long keyBytes, ApiMessage value) {

@@ -46,11 +46,24 @@ public final class StateAccount {
         return added;
     }
 
+    /** The records of one request, which share nothing. For one thread. */
+    public final class Additions {
+        private final BytesByKey named = new BytesByKey();
+
+        /** As {@link StateAccount#growth}, but a key that was named before replaces nothing. */
+        public long growth(ByteBuffer key, long weightBytes) {
+            long rest = StateKey.of(key).rest();
+            return named.put(rest, 1) == 0 ? Math.max(0, weightBytes - recordBytes(rest)) : weightBytes;
+        }
+    }
+
     /** Replaces the record with this key, and returns the change of {@link #bytes}. */
     synchronized long put(long key, RecordWeight weight) {
         long before = bytes;
         bytes += weight.bytes() - records.put(key, weight.bytes());
-        unshare(sharedNames.remove(key));
+        if (!sharedNames.isEmpty()) {
+            unshare(sharedNames.remove(key));
+        }
         if (weight.bytes() > 0 && !weight.shared().isEmpty()) {
             long[] names = new long[weight.shared().size()];
             int next = 0;

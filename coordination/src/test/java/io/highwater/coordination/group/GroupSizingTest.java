@@ -29,9 +29,7 @@ class GroupSizingTest {
         assertThat(Path.of("..", "docs", "operate", "size.md"))
                 .content()
                 .contains(
-                        row(
-                                "committed offset",
-                                GroupWeights.offset(2 * KEY_BYTES).bytes()),
+                        row("committed offset", GroupWeights.offsetBytes(2 * KEY_BYTES)),
                         row("group member that subscribes to one topic", Math.round(member / 100.0) * 100),
                         row("partition assigned to a group member", GroupWeights.PARTITION_BYTES));
     }

@@ -38,8 +38,12 @@ public record CommitWatch(RecentCommits commits) {
 
     private void onCommit(OffsetCommitRequestData body, ClientAct act) {
         Way way = body.generationIdOrMemberEpoch() < 0 ? Way.FROM_OUTSIDE : Way.AS_MEMBER;
+        int room = RecentCommits.CAPACITY; // more would only push each other out
         for (var topic : body.topics()) {
             for (var each : topic.partitions()) {
+                if (room-- == 0) {
+                    return;
+                }
                 var partition = new TopicIdPartition(topic.topicId(), each.partitionIndex(), topic.name());
                 commits.add(body.groupId(), partition, each.committedOffset(), way, act);
             }

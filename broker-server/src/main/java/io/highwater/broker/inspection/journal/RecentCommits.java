@@ -11,10 +11,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The last commit of each group in each partition, for the newest {@link #CAPACITY} of these pairs. Any thread. */
 public final class RecentCommits {
-    static final int CAPACITY = 4_096;
+    public static final int CAPACITY = 4_096;
 
     /** The oldest first. */
-    private final Map<Key, Commit> commits = new LinkedHashMap<>();
+    private final Map<Key, Commit> commits = new LinkedHashMap<>(16, 0.75f, true);
 
     /** How a client has committed. */
     public enum Way {
@@ -51,7 +51,7 @@ public final class RecentCommits {
     /** The coordinator has accepted this commit. */
     public synchronized void add(String group, TopicIdPartition partition, long offset, Way way, ClientAct act) {
         Key key = new Key(Phrases.cut(group), group.hashCode(), partition);
-        Commit before = commits.remove(key);
+        Commit before = commits.get(key);
         Rewind rewind = before == null ? null : before.rewind;
         if (before != null && offset < before.offset && before.way != Way.IN_TRANSACTION) {
             rewind = new Rewind(before.offset, offset, act, rewind == null ? 1 : rewind.times + 1);
@@ -60,7 +60,7 @@ public final class RecentCommits {
         if (before != null && before.way == Way.FROM_OUTSIDE && way == Way.FROM_OUTSIDE) {
             rival = before.act.isOfSameClient(act) ? before.rival : before.act;
         }
-        commits.put(key, new Commit(partition, offset, way, act, rewind, rival));
+        commits.put(key, new Commit(before == null ? partition : before.partition, offset, way, act, rewind, rival));
         if (commits.size() > CAPACITY) {
             commits.remove(commits.keySet().iterator().next());
         }

@@ -28,6 +28,7 @@ import org.apache.kafka.coordinator.common.runtime.CoordinatorResult;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRuntime;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorShardBuilder;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorTimer;
+import org.apache.kafka.coordinator.group.generated.OffsetCommitValue;
 import org.apache.kafka.coordinator.group.generated.StreamsGroupMetadataKey;
 import org.apache.kafka.coordinator.group.metrics.GroupCoordinatorMetrics;
 import org.apache.kafka.coordinator.group.streams.StreamsCoordinatorRecordHelpers;
@@ -172,7 +173,11 @@ public final class GroupShardBuilder implements CoordinatorShardBuilder<GroupCoo
 
             @Override
             public OffsetFetchResponseGroup fetchOffsets(OffsetFetchRequestGroup request, long asOfOffset) {
-                return shared.currentOffsets().fetch(request, each -> super.fetchOffsets(each, asOfOffset));
+                return shared.currentOffsets()
+                        .fetch(
+                                request,
+                                each -> super.fetchOffsets(each, asOfOffset),
+                                (topic, index) -> offsets.offset(request.groupId(), topic, index));
             }
 
             @Override
@@ -204,6 +209,12 @@ public final class GroupShardBuilder implements CoordinatorShardBuilder<GroupCoo
                             producerId,
                             producerEpoch,
                             StreamsCoordinatorRecordHelpers.newStreamsGroupTopologyRecordTombstone(deleted.groupId()));
+                }
+                if (record.value() != null
+                        && record.value().message() instanceof OffsetCommitValue commit
+                        && "".equals(commit.metadata())) {
+                    // One object for all: the encoding of a response keeps each string in a map by its identity.
+                    commit.setMetadata(OffsetAndMetadata.NO_METADATA);
                 }
                 super.replay(offset, producerId, producerEpoch, record);
             }
