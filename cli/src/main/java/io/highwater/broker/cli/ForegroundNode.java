@@ -50,6 +50,7 @@ final class ForegroundNode {
 
     /** Returns the exit code. A signal can stop the node while {@code start} still runs. */
     static int run(Function<StopRequest, Broker> start) throws InterruptedException {
+        HeapShrinking.start();
         StopRequest stop = new StopRequest();
         StopSignals.install(stop::bySignal);
         StopFile.watch(stop::bySignal);

@@ -275,6 +275,7 @@ class LauncherTest {
         "-Xmx64m, -XX:+UseSerialGC, G1",
         "-XX:MaxRAMPercentage=75, -XX:+UseG1GC, -Xm",
         "-Xms2g, -Xmx2g, -Xms128m",
+        "-XX:InitiatingHeapOccupancyPercent=35, -XX:MaxTenuringThreshold=1, OccupancyPercent=65",
         "-Xmn512m, -XX:+UseG1GC, NewSize",
         "-Xmx64m -XX:MaxGCPauseMillis=50, -XX:+UseG1GC, RegionSize"
     })
