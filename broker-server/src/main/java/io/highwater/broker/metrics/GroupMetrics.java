@@ -61,7 +61,7 @@ public final class GroupMetrics implements SeriesSource {
         out.keep(groups.stream()
                 .mapToLong(group -> (1L + group.offsets().size()) * BYTES_OF_SAMPLE)
                 .sum());
-        writeTimeLag(out, groups);
+        writeLags(out, groups);
         if (out.dialects().has(Dialect.KE)) {
             writeExporterNames(out, groups);
         }
@@ -82,11 +82,26 @@ public final class GroupMetrics implements SeriesSource {
                 .sample(value));
     }
 
-    private static void writeTimeLag(SeriesWriter out, List<GroupSample> groups) {
+    private static void writeLags(SeriesWriter out, List<GroupSample> groups) {
         out.gauge(
                 "highwater_consumergroup_lag_seconds",
                 "Age of the first committed record that a group has not committed as read, 0 if there is none");
         each(out, groups, offset -> offset.lagMs() < 0 ? Double.NaN : offset.lagMs() / MS_PER_SECOND);
+        out.gauge("highwater_consumergroup_max_lag_seconds", "Largest lag of a group in any partition");
+        for (GroupSample group : groups) {
+            long lagMs = group.offsets().stream().mapToLong(Offset::lagMs).max().orElse(-1);
+            if (lagMs >= 0) {
+                out.sample(lagMs / MS_PER_SECOND, GROUP, group.id());
+            }
+        }
+        out.gauge("highwater_consumergroup_total_lag_records", "Sum of the lags of a group in all partitions");
+        groups.forEach(group -> out.sample(totalLag(group), GROUP, group.id()));
+    }
+
+    private static long totalLag(GroupSample group) {
+        return group.offsets().stream()
+                .mapToLong(offset -> Math.max(0, offset.lagRecords()))
+                .sum();
     }
 
     private static void writeExporterNames(SeriesWriter out, List<GroupSample> groups) {
@@ -145,14 +160,7 @@ public final class GroupMetrics implements SeriesSource {
                         Integer.toString(offset.partition()));
             }
         }
-        ofGroups(
-                out,
-                groups,
-                prefix + "lag_sum",
-                "Sum of the lags of a group",
-                group -> group.offsets().stream()
-                        .mapToLong(offset -> Math.max(0, offset.lagRecords()))
-                        .sum());
+        ofGroups(out, groups, prefix + "lag_sum", "Sum of the lags of a group", GroupMetrics::totalLag);
         ofGroups(
                 out,
                 groups,

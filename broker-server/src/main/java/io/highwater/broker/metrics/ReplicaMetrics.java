@@ -7,6 +7,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
@@ -277,6 +278,27 @@ public final class ReplicaMetrics implements SeriesSource {
                 out.partition(state.topic(), state.partition(), FOLLOWER, follower.replicaId(), seconds);
             }
         }
+        writeWorstOfFollowers(out, now);
+    }
+
+    /** For queries over a long time, which should not read the series of every partition. */
+    private static void writeWorstOfFollowers(SeriesWriter out, Collection<ReplicaState> now) {
+        Map<Integer, Long> maxLagMs = new TreeMap<>();
+        Map<Integer, Long> neverCaughtUp = new TreeMap<>();
+        for (ReplicaState state : now) {
+            for (FollowerView follower : state.followers()) {
+                maxLagMs.merge(follower.replicaId(), Math.max(0, follower.lagMs()), Math::max);
+                neverCaughtUp.merge(follower.replicaId(), follower.lagMs() < 0 ? 1L : 0L, Long::sum);
+            }
+        }
+        out.gauge(
+                "highwater_follower_max_lag_seconds",
+                "Largest lag of a follower in the partitions that this broker leads");
+        maxLagMs.forEach((id, lagMs) -> out.sample(lagMs / MS_PER_SECOND, FOLLOWER, id.toString()));
+        out.gauge(
+                "highwater_follower_never_caught_up",
+                "Partitions that this broker leads in which a follower has not caught up yet");
+        neverCaughtUp.forEach((id, count) -> out.sample(count.longValue(), FOLLOWER, id.toString()));
     }
 
     private static void writeFollowing(SeriesWriter out, Collection<ReplicaState> now) {

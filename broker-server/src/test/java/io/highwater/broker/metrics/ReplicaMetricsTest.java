@@ -97,7 +97,9 @@ class ReplicaMetricsTest {
                 .contains("kafka_log_log_highwatermark{topic=\"orders\",partition=\"0\"} 95\n")
                 .contains("kafka_cluster_partition_laststableoffsetlag{topic=\"orders\",partition=\"0\"} 5\n")
                 .contains("highwater_follower_lag_records{topic=\"orders\",partition=\"0\",follower=\"2\"} 5\n")
-                .contains("highwater_follower_lag_seconds{topic=\"orders\",partition=\"0\",follower=\"2\"} 0.012\n");
+                .contains("highwater_follower_lag_seconds{topic=\"orders\",partition=\"0\",follower=\"2\"} 0.012\n")
+                .contains("highwater_follower_max_lag_seconds{follower=\"2\"} 0.012\n")
+                .contains("highwater_follower_never_caught_up{follower=\"2\"} 0\n");
     }
 
     @Test

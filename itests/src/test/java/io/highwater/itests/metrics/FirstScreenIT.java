@@ -75,7 +75,7 @@ class FirstScreenIT {
             12  | highwater_damaged_replicas | 0 | 1 | replicas offline or corrupt | had offline or corrupt replicas
             12  | kafka_server_kafkaserver_brokerstate | 3 | 2 | starting or stopping | was starting or stopping
             101 | kafka_controller_kafkacontroller_brokerregistrationstate{broker='12'} | 30 | 10 | fenced | was fenced
-            1   | highwater_follower_lag_seconds{follower='12'} | 0 | 11 | follower falls behind | follower fell behind
+            1   | highwater_follower_max_lag_seconds{follower='12'} | 0 | 11 | follower falls behind | follower fell behind
             """)
     void aTroubleOfABrokerIsListed(int reporter, String name, int healthy, int troubled, String now, String afterwards)
             throws Exception {
@@ -112,6 +112,15 @@ class FirstScreenIT {
     }
 
     @Test
+    void aFollowerThatHasNeverCaughtUpIsListedWhilePartitionsAreUnderReplicated() throws Exception {
+        put(1, "highwater_follower_never_caught_up{follower='12'}", 1);
+        put(1, "kafka_server_replicamanager_underreplicatedpartitions", 0);
+        change(1, "kafka_server_replicamanager_underreplicatedpartitions", 1);
+
+        assertListed("broker 12", "follower falls behind", "follower fell behind");
+    }
+
+    @Test
     void aQuorumWithoutALeaderIsListed() throws Exception {
         change(101, CONTROLLER + "activecontrollercount", 0);
 
@@ -121,11 +130,15 @@ class FirstScreenIT {
     /** A lag is listed once it is 35 s old, so it began that much earlier. */
     @Test
     void aGrowingLagIsListedAndASteadyOneIsNot() throws Exception {
-        series.put(key(1, "kafka_consumergroup_lag_sum{consumergroup='g'}"), second -> isTrouble(second) ? second : 0);
-        series.put(key(1, "kafka_consumergroup_lag_sum{consumergroup='steady'}"), second -> 450 + second % 70 / 10);
-        put(1, "highwater_consumergroup_lag_seconds{consumergroup='g'}", 0);
-        change(1, "highwater_consumergroup_lag_seconds{consumergroup='g'}", 60);
-        put(1, "highwater_consumergroup_lag_seconds{consumergroup='steady'}", 150);
+        series.put(
+                key(1, "highwater_consumergroup_total_lag_records{consumergroup='g'}"),
+                second -> isTrouble(second) ? second : 0);
+        series.put(
+                key(1, "highwater_consumergroup_total_lag_records{consumergroup='steady'}"),
+                second -> 450 + second % 70 / 10);
+        put(1, "highwater_consumergroup_max_lag_seconds{consumergroup='g'}", 0);
+        change(1, "highwater_consumergroup_max_lag_seconds{consumergroup='g'}", 60);
+        put(1, "highwater_consumergroup_max_lag_seconds{consumergroup='steady'}", 150);
 
         assertListed("group g", FIRST_SECOND - 35, "lag is growing", "lag grew");
     }
@@ -133,10 +146,13 @@ class FirstScreenIT {
     /** For one scrape, the old coordinator's last sample stands beside the new one's first. */
     @Test
     void aLagCountsOnceWhenItsCoordinatorMoves() throws Exception {
-        String lag = "kafka_consumergroup_lag_sum{consumergroup='g',topic='t'}";
-        series.put(key(1, lag), second -> second <= FIRST_SECOND ? 450 : ABSENT);
-        series.put(key(2, lag), second -> second >= FIRST_SECOND ? 450 : ABSENT);
-        put(2, "highwater_consumergroup_lag_seconds{consumergroup='g'}", 150);
+        for (String lag : List.of(
+                "kafka_consumergroup_lag_sum{consumergroup='g',topic='t'}",
+                "highwater_consumergroup_total_lag_records{consumergroup='g'}")) {
+            series.put(key(1, lag), second -> second <= FIRST_SECOND ? 450 : ABSENT);
+            series.put(key(2, lag), second -> second >= FIRST_SECOND ? 450 : ABSENT);
+        }
+        put(2, "highwater_consumergroup_max_lag_seconds{consumergroup='g'}", 150);
 
         expect("cluster: Consumer lag by group, in records", 0, FIRST_SECOND, Map.of("{consumergroup='g'}", 450));
         assertNothingListed();
@@ -145,8 +161,8 @@ class FirstScreenIT {
     @ParameterizedTest
     @CsvSource({"60, 0", "601, 1"})
     void aFewRecordsAreATroubleOnlyAfterTenMinutes(int lagSeconds, int troubles) throws Exception {
-        series.put(key(1, "kafka_consumergroup_lag_sum{consumergroup='g'}"), second -> second / 30);
-        put(1, "highwater_consumergroup_lag_seconds{consumergroup='g'}", lagSeconds);
+        series.put(key(1, "highwater_consumergroup_total_lag_records{consumergroup='g'}"), second -> second / 30);
+        put(1, "highwater_consumergroup_max_lag_seconds{consumergroup='g'}", lagSeconds);
 
         expect(TROUBLES_NOW, 0, LAST_SECOND, Map.of("{}", troubles));
         assertExpectations();

@@ -174,6 +174,11 @@ class MetricsIT {
                     .containsExactly(0.0); // ahead of the end
             assertThat(valuesOf(all, "kafka_consumergroup_lag_sum{consumergroup=\"readers\",topic=\"" + topic + "\"}"))
                     .containsExactly(3.0);
+            assertThat(valuesOf(all, "highwater_consumergroup_total_lag_records{consumergroup=\"readers\"}"))
+                    .containsExactly(3.0);
+            assertThat(valuesOf(all, "highwater_consumergroup_max_lag_seconds{consumergroup=\"readers\"}"))
+                    .singleElement()
+                    .matches(this::isAgeOfRecords);
             assertThat(valuesOf(all, "kafka_consumergroup_members{consumergroup=\"readers\"}"))
                     .containsExactly(0.0);
             assertThat(valuesOf(all, lagOf("highwater_consumergroup_lag_seconds", topic, 0)))
