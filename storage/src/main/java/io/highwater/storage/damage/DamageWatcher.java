@@ -22,6 +22,11 @@ public interface DamageWatcher {
         return false;
     }
 
+    /** Whether the next read of old records should go to a thread that {@link #mayCheckRead}. */
+    default boolean isCheckDue() {
+        return false;
+    }
+
     /** Whether the caller's thread may check what it reads now. If so, {@link #onReadChecked} follows. */
     default boolean mayCheckRead() {
         return false;

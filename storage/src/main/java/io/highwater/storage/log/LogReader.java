@@ -5,6 +5,7 @@ import io.highwater.storage.damage.DamageWatcher;
 import io.highwater.storage.damage.RepeatedReads;
 import io.highwater.storage.segment.AbortedTxn;
 import io.highwater.storage.segment.BatchIterator;
+import io.highwater.storage.segment.CachedRange;
 import io.highwater.storage.segment.LogSlice;
 import io.highwater.storage.segment.SegmentCondition;
 import io.highwater.storage.segment.SegmentLease;
@@ -51,10 +52,16 @@ final class LogReader {
                 segment != null;
                 segment = view.segmentAbove(segment.baseOffset())) {
             try {
-                boolean mayBeCut = (minOneBatch || maxBytes > 0) && !isHot(fetchOffset);
-                LogSlice slice = checks || needsWalk(segment) || (mayBeCut && segment.isCut())
-                        ? checked.read(view, segment, fetchOffset, maxBytes, bound, minOneBatch)
-                        : segment.read(fetchOffset, maxBytes, bound, minOneBatch);
+                boolean mayBeCold = (minOneBatch || maxBytes > 0) && !isHot(fetchOffset);
+                CachedRange range = mayBeCold ? state.readAhead.rangeIn(segment, fetchOffset, maxBytes) : null;
+                LogSlice slice;
+                if (checks || needsWalk(segment) || (mayBeCold && range == null && segment.isCut())) {
+                    slice = checked.read(view, segment, fetchOffset, maxBytes, bound, minOneBatch);
+                } else if (range != null) {
+                    slice = segment.read(range, fetchOffset, maxBytes, bound, minOneBatch);
+                } else {
+                    slice = segment.read(fetchOffset, maxBytes, bound, minOneBatch);
+                }
                 if (slice != null) {
                     return slice;
                 }
@@ -107,6 +114,9 @@ final class LogReader {
         SegmentLease segment = view.segmentAt(slice.segmentBaseOffset());
         if (segment == null) {
             throw new KafkaStorageException("the log of " + state.topicPartition + " is closed");
+        }
+        if (state.damage.isEmpty() && !state.segments.mayHaveAbortedFrom(slice.segmentBaseOffset())) {
+            return List.of();
         }
         long end;
         try {

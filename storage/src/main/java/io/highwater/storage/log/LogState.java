@@ -29,6 +29,7 @@ final class LogState {
     final LogChecks checks = new LogChecks(this);
     final RecentBatchSearch recentBatches;
     final LogSyncs syncs;
+    final ReadAhead readAhead;
     final LogReader reader = new LogReader(this);
 
     /** See {@link LogOpenOptions#leaderEpoch}. */
@@ -116,6 +117,7 @@ final class LogState {
         this.topicPartition = options.topicPartition();
         this.settings = options.settings();
         this.syncs = new LogSyncs(topicPartition, this::flushFailed);
+        this.readAhead = new ReadAhead(this, options.openSegments().clock());
         this.files = files;
         this.epochs = epochs;
         this.producers = producers;

@@ -102,6 +102,12 @@ final class SegmentList {
         return null;
     }
 
+    /** Whether the segment with this offset, or a later one, {@link Segment#mayHaveAborted}. */
+    boolean mayHaveAbortedFrom(long offset) {
+        Segment first = floor(offset);
+        return (first != null && first.mayHaveAborted()) || higherWithAborted(offset) != null;
+    }
+
     /** See {@link SharedLog#abortSearchSteps}. */
     long abortSearchSteps(long fetchOffset, long enough) {
         Segment[] now = content.segments;

@@ -268,6 +268,11 @@ public abstract sealed class SharedLog implements LogOffsets permits PartitionLo
         return state.segments.abortSearchSteps(fetchOffset, enough);
     }
 
+    /** For fetches of old records. */
+    public ReadAhead readAhead() {
+        return state.readAhead;
+    }
+
     /** For a fetch that waits at this offset. */
     public AvailableBytes availableFrom(long fetchOffset) {
         return new AvailableBytes(state, fetchOffset);

@@ -38,10 +38,25 @@ public final class LogSlice {
     /** Loads the bytes. Takes a lease and a pin of its own, for a caller that has both. */
     static LogSlice in(Segment segment, long fetchOffset, int position, int sizeBytes) throws IOException {
         MappedBatches batches = segment.positions().batchesBelow(Math.max(segment.sizeBytes(), position + sizeBytes));
+        batches.require(position, sizeBytes);
+        return in(
+                segment,
+                batches,
+                fetchOffset,
+                position,
+                sizeBytes,
+                segment.shape().cache().clock().now());
+    }
+
+    /** The same for bytes that were in memory at {@code loadedAt}. */
+    static LogSlice in(
+            Segment segment, MappedBatches batches, long fetchOffset, int position, int sizeBytes, long loadedAt)
+            throws IOException {
         ByteBuffer bytes = batches.view(position, sizeBytes);
         segment.leaseAgain();
         segment.handles().pin();
-        return new LogSlice(segment, batches, bytes, null, fetchOffset, segment.baseOffset(), position, sizeBytes);
+        return new LogSlice(
+                segment, batches, bytes, null, fetchOffset, segment.baseOffset(), position, sizeBytes, loadedAt);
     }
 
     private LogSlice(
@@ -52,11 +67,12 @@ public final class LogSlice {
             long fetchOffset,
             long segmentBaseOffset,
             int position,
-            int sizeBytes) {
+            int sizeBytes,
+            long loadedAt) {
         this.segment = segment;
         this.batches = batches;
         this.bytes = bytes;
-        this.loadedAt = segment == null ? 0 : segment.shape().cache().clock().now();
+        this.loadedAt = loadedAt;
         this.releaseRemote = releaseRemote;
         this.fetchOffset = fetchOffset;
         this.segmentBaseOffset = segmentBaseOffset;
@@ -66,13 +82,13 @@ public final class LogSlice {
 
     /** A slice without bytes. Segment and position are where they would be, or -1 if unknown. */
     public static LogSlice empty(long fetchOffset, long segmentBaseOffset, int position) {
-        return new LogSlice(null, null, NOTHING, null, fetchOffset, segmentBaseOffset, position, 0);
+        return new LogSlice(null, null, NOTHING, null, fetchOffset, segmentBaseOffset, position, 0, 0);
     }
 
     /** Batches from a remote store. They have no file; {@link #release()} calls {@code release}. */
     public static LogSlice of(long fetchOffset, ByteBuffer batches, Runnable release) {
         return new LogSlice(
-                null, null, batches.slice().asReadOnlyBuffer(), release, fetchOffset, -1, -1, batches.remaining());
+                null, null, batches.slice().asReadOnlyBuffer(), release, fetchOffset, -1, -1, batches.remaining(), 0);
     }
 
     /** The requested offset. The first batch contains it or, if none does, is the first one behind it. */

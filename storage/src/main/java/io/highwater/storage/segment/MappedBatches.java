@@ -48,6 +48,12 @@ final class MappedBatches {
         return channel;
     }
 
+    /** The caller knows that all bytes from this position on are in memory. */
+    void assumeLoadedFrom(int position) {
+        loadedStart = position;
+        loadedEnd = end;
+    }
+
     /** The whole mapping, of which only the header at this position may be read. */
     ByteBuffer header(int position) throws IOException {
         require(position, Math.min(BatchHeader.SIZE, end - position));
@@ -104,14 +110,17 @@ final class MappedBatches {
         loadedEnd = reached;
     }
 
-    private void require(int position, int sizeBytes) throws IOException {
+    /** Loads some bytes, unless they are in memory. */
+    void require(int position, int sizeBytes) throws IOException {
         if (position >= loadedStart && position + sizeBytes <= loadedEnd) {
             return;
         }
         if (hotTail.beforePosition(position) != null) {
+            assumeLoadedFrom(position);
+        } else if (sizeBytes > STEP_BYTES && isCached(position, sizeBytes)) {
             loadedStart = position;
-            loadedEnd = end;
-        } else if (sizeBytes <= STEP_BYTES || !isCached(position, sizeBytes)) {
+            loadedEnd = position + sizeBytes;
+        } else {
             load(position, sizeBytes);
         }
     }
@@ -120,7 +129,7 @@ final class MappedBatches {
      * Bytes that the kernel has only just read ahead do not count. Their first reader is made to read further ahead,
      * and that must be no event loop.
      */
-    private boolean isCached(int position, int sizeBytes) {
+    boolean isCached(int position, int sizeBytes) {
         int beyond = (int) Math.min((long) position + sizeBytes + BEYOND_READ_AHEAD_BYTES, end) - 1;
         return areInMemory(beyond, 1) && areInMemory(position, sizeBytes);
     }

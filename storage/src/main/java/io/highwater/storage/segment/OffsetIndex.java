@@ -60,8 +60,57 @@ final class OffsetIndex extends SparseIndex {
     long ceilingEntry(long position, HotTail.@Nullable Mark hot) throws IOException {
         int entries = entries();
         ByteBuffer bytes = hot == null ? file().bytes(0, entries) : file().bytesBehind(hot);
-        int low = hot == null ? 0 : hot.slot();
-        int high = entries;
+        int slot = firstFrom(bytes, hot == null ? 0 : hot.slot(), entries, position);
+        return slot >= entries ? 0 : bytes.getLong(slot * ENTRY_SIZE);
+    }
+
+    /** All entries. Waits for the disk until they are in memory. */
+    Entries loadedEntries() throws IOException {
+        int entries = entries();
+        return new Entries(file().bytes(0, entries), entries);
+    }
+
+    /** So many entries, which the caller knows to be in memory. */
+    Entries entriesInMemory(int count) throws IOException {
+        return new Entries(file().bytes(0, 0), count);
+    }
+
+    /** The first entries of the index, for use at once. */
+    final class Entries {
+        private final ByteBuffer bytes;
+        private final int count;
+
+        private Entries(ByteBuffer bytes, int count) {
+            this.bytes = bytes;
+            this.count = count;
+        }
+
+        long entry(int slot) {
+            return bytes.getLong(slot * ENTRY_SIZE);
+        }
+
+        long offset(int slot) {
+            return offsetOf(entry(slot));
+        }
+
+        int position(int slot) {
+            return positionOf(entry(slot));
+        }
+
+        /** The last slot below {@code high} whose offset is at most this one; below {@code low} if there is none. */
+        int floorSlot(long offset, int low, int high) {
+            return firstAbove(bytes, low, high, offset) - 1;
+        }
+
+        /** The first slot whose position is at least this one; their number if there is none. */
+        int firstFrom(long position) {
+            return OffsetIndex.firstFrom(bytes, 0, count, position);
+        }
+    }
+
+    private static int firstFrom(ByteBuffer bytes, int from, int to, long position) {
+        int low = from;
+        int high = to;
         while (low < high) {
             int middle = (low + high) >>> 1;
             if (position(bytes, middle) < position) {
@@ -70,7 +119,7 @@ final class OffsetIndex extends SparseIndex {
                 high = middle;
             }
         }
-        return low >= entries ? 0 : bytes.getLong(low * ENTRY_SIZE);
+        return low;
     }
 
     /** Offset of the first entry whose position is at least {@code position}, or -1. */

@@ -77,7 +77,8 @@ public final class OpenSegments {
         return Math.max(0, files - ownFiles);
     }
 
-    PageCacheClock clock() {
+    /** Tells which of their pages count as cached. */
+    public PageCacheClock clock() {
         return clock;
     }
 

@@ -23,7 +23,8 @@ public final class PageCacheClock {
         this.nanos = nanos;
     }
 
-    long now() {
+    /** In nanoseconds, from any origin. */
+    public long now() {
         return nanos.getAsLong() + NANOS_PER_BYTE * bytes.get();
     }
 

@@ -86,6 +86,25 @@ public final class SegmentLease implements AutoCloseable {
         return handles.find(() -> slice(fetchOffset, maxBytes, upperBound, minOneBatch));
     }
 
+    /** As {@link #read(long, int, long, boolean)}, without the disk, in a range of this segment that covers the read. */
+    public @Nullable LogSlice read(
+            CachedRange range, long fetchOffset, int maxBytes, long upperBound, boolean minOneBatch)
+            throws IOException {
+        return handles().find(() -> range.read(fetchOffset, maxBytes, upperBound, minOneBatch));
+    }
+
+    /** See {@link CachedRange#find}. Null too if something else has cut a file. */
+    public @Nullable CachedRange findCached(long fetchOffset, int maxBytes) throws IOException {
+        try {
+            return isCut() ? null : handles().find(() -> CachedRange.find(segment, fetchOffset, maxBytes));
+        } catch (InternalError e) {
+            if (!hasLostPages()) {
+                throw e;
+            }
+            return null; // the next read reports it
+        }
+    }
+
     private @Nullable LogSlice slice(long fetchOffset, int maxBytes, long upperBound, boolean minOneBatch)
             throws IOException {
         long found = segment.positions().find(fetchOffset, maxBytes, upperBound, minOneBatch);

@@ -76,7 +76,12 @@ final class SegmentPositions {
         }
         MappedBatches batches = batches(t);
         int end = boundary(upperBound, t, batches, version);
-        int start = positionOf(fetchOffset, t, batches);
+        return between(fetchOffset, positionOf(fetchOffset, t, batches), end, batches, maxBytes, minOneBatch);
+    }
+
+    /** As {@link #find}, with the results of the searches for both offsets. */
+    long between(long fetchOffset, int start, int end, MappedBatches batches, int maxBytes, boolean minOneBatch)
+            throws IOException {
         int size = sizeToRead(start, end, batches, maxBytes, minOneBatch);
         if (size == BatchScan.DAMAGED) {
             throw new CorruptRecordException(damage(fetchOffset));
@@ -189,7 +194,7 @@ final class SegmentPositions {
     }
 
     /** The position of the batch with an entry's offset; negative if the entry leads to none, and so is wrong. */
-    private int batchOf(long entry, MappedBatches batches) throws IOException {
+    int batchOf(long entry, MappedBatches batches) throws IOException {
         long offset = index.offsetOf(entry);
         int found = BatchScan.firstEndingFrom(batches, OffsetIndex.positionOf(entry), offset);
         return found >= 0 && BatchHeader.mayContain(batches.header(found), found, offset) ? found : BatchScan.DAMAGED;

@@ -6,7 +6,8 @@
  * {@code storage.log} creates segments; the network layer sends a {@link io.highwater.storage.segment.LogSlice} to the
  * socket.
  *
- * <p>{@code ColdPages} has the rule for every access to a mapping, and {@code HotTail} knows what needs no disk.
+ * <p>{@code ColdPages} has the rule for every access to a mapping. {@code HotTail} and {@code CachedRange} know what needs
+ * no disk.
  * {@code FileSystemProbe} tests whether a file system supports what segments need. {@code OpenSegments} decides
  * which segments keep their files open; it closes none that is pinned in {@code SegmentHandles}.
  * {@code OpenSegmentLimit} derives its limits from those of the process, and {@code FileLoan} adds the files

@@ -3,11 +3,13 @@ package io.highwater.broker.api.fetch;
 import io.highwater.broker.partition.DelayedFetch;
 import io.highwater.broker.partition.FetchOutcome;
 import io.highwater.broker.partition.FetchSpec;
+import io.highwater.broker.partition.Isolation;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.partition.RoleView;
 import io.highwater.broker.replicas.MovePauses;
 import io.highwater.broker.replicas.PartitionLookup;
 import java.util.Objects;
+import java.util.concurrent.Callable;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -145,7 +147,10 @@ final class PartitionFetch {
     /** Whether finding the records may have to wait for the disk. */
     boolean isCold() {
         Partition partition = lookup.partition();
-        return partition != null && partition.reads().isCold(wanted.fetchOffset(), fetch.isolation());
+        boolean committedOnly = fetch.isolation() == Isolation.LAST_STABLE_OFFSET;
+        return partition != null
+                && partition.reads().isCold(wanted.fetchOffset(), fetch.isolation())
+                && !partition.log().readAhead().covers(wanted.fetchOffset(), wanted.maxBytes(), committedOnly);
     }
 
     boolean isFarBehind() {
@@ -190,6 +195,10 @@ final class PartitionFetch {
         }
         if (local.diverging() != null) {
             return new Result(Status.DIVERGING, local);
+        }
+        Callable<?> readAhead = partition.log().readAhead().after(local.slice(), wanted.maxBytes());
+        if (readAhead != null) {
+            var unused = partition.onReader(readAhead);
         }
         return unlessRefused(isThrottled ? Status.THROTTLED : Status.READ, local);
     }

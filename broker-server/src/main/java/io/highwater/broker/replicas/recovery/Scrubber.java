@@ -278,8 +278,13 @@ public final class Scrubber implements RoleListener, AutoCloseable {
         }
 
         @Override
+        public boolean isCheckDue() {
+            return checksEveryRead() || (intervalMs.getAsLong() > 0 && waitMs(forFetches) == 0);
+        }
+
+        @Override
         public boolean mayCheckRead() {
-            return intervalMs.getAsLong() > 0 && !Context.isOnEventLoopThread() && waitMs(forFetches) == 0;
+            return !Context.isOnEventLoopThread() && isCheckDue();
         }
 
         @Override

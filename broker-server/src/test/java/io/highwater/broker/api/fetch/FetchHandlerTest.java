@@ -152,6 +152,34 @@ class FetchHandlerTest {
         }
     }
 
+    @ParameterizedTest(name = "isolation level {0}, aborts: {1}")
+    @CsvSource({"0, false, false", "0, true, false", "1, false, false", "1, true, true"})
+    @EnabledOnOs(OS.LINUX)
+    void aFastReaderOfOldRecordsNeedsAWorkerOnlyForAborts(byte isolation, boolean hasAborts, boolean needsWorker)
+            throws Exception {
+        for (int i = 0; i < 30; i++) {
+            produce(0, "x".repeat(900_000));
+        }
+        if (hasAborts) {
+            abortBesideOneLongTransaction(0, 0);
+        }
+        node.clock.advance(5_000);
+        for (int offset = 0; offset < 2; offset++) {
+            release(fetch(request(NO_WAIT, 1, want(0, offset))).await());
+        }
+
+        CountDownLatch gate = node.keepDiskBusy(); // after the work that the fetches have left
+        Future<FetchResponseData> answer = fetch(request(NO_WAIT, 1, want(0, 2)).setIsolationLevel(isolation));
+        boolean hasWaited = !answer.isComplete();
+        gate.countDown();
+
+        FetchResponseData response = answer.await();
+        int sizeBytes = part(response, 0).records().sizeInBytes();
+        release(response);
+        assertThat(hasWaited).isEqualTo(needsWorker);
+        assertThat(sizeBytes).isEqualTo(1 << 20);
+    }
+
     @ParameterizedTest(name = "{0} aborts in each of {1} partitions, isolation level {2}")
     @CsvSource({"4200, 1, 1, true", "1100, 4, 1, true", "900, 4, 1, false", "4200, 1, 0, false"})
     void onlyAWorkerLooksAtManyAborts(int aborts, int partitions, byte isolation, boolean needsWorker)
