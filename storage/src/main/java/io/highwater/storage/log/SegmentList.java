@@ -115,7 +115,7 @@ final class SegmentList {
         if (first < 0) {
             return 0;
         }
-        long steps = (now.length - first) / SEGMENTS_PER_STEP;
+        long steps = ((long) now.length - first) / SEGMENTS_PER_STEP;
         for (int at = first; at < now.length && steps < enough; at++) {
             if (now[at].mayHaveAborted()) {
                 steps += now[at].condition().abortsFrom(fetchOffset);
