@@ -27,6 +27,7 @@ public record Fate(Kind kind, String reason) {
         UNUSED("controllers send no requests to brokers"),
         SHARE("Highwater stores the state and dead letters of share groups itself"),
         TIERING("Highwater has its own cache, pacing and metadata manager for tiered storage"),
+        PEAK("the throttle of moves between log directories limits each window, and not their average"),
         UNSTABLE("only stable versions are offered"),
         METRICS("Highwater records its metrics in its own way");
 

@@ -8,7 +8,6 @@ import io.highwater.storage.log.SharedLog;
 import io.vertx.core.Future;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -88,40 +87,6 @@ public final class LogMaintenance {
                 int segments =
                         owned.retain(services.clock().wallMs(), role.published().highWatermark());
                 return segments == 0 ? Completions.NOTHING : role.onLogStartRaised(owned);
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        });
-    }
-
-    /**
-     * Begins a new segment if this replica leads and its active one is larger. Returns whether it has; not if the files
-     * cannot be created, for example on a full disk.
-     */
-    public boolean rollIfLeaderHasMore(int sizeBytes) {
-        long baseOffset = log.segmentBaseOffset(log.logEndOffset());
-        if (log.tiering().bytesBehind(baseOffset) <= sizeBytes
-                || tasks.directory().refusesRecords()) {
-            return false;
-        }
-        try {
-            log.preparation().run(() -> tryToRoll(baseOffset));
-        } catch (IOException | UncheckedIOException e) {
-            if (log.isBroken()) {
-                tasks.directory().failed(log, e instanceof IOException ? e : Objects.requireNonNull(e.getCause()));
-            }
-            return false;
-        }
-        return log.segmentBaseOffset(log.logEndOffset()) > baseOffset;
-    }
-
-    private void tryToRoll(long baseOffset) {
-        lock.maintainLog((owned, role) -> {
-            try {
-                if (role.leader() != null) {
-                    owned.tryRollBehind(baseOffset, services.clock().wallMs());
-                }
-                return Completions.NOTHING;
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

@@ -6,20 +6,23 @@ import io.highwater.storage.segment.SegmentFiles;
 import io.highwater.storage.segment.SegmentLease;
 import io.highwater.storage.segment.SegmentVersion;
 import io.highwater.storage.system.FileRules;
+import java.io.EOFException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Copies a log to another directory in two steps: first complete segments, while the log is in use; then, when it is
+ * Copies a log to another directory in two steps: first its batches, while the log is in use; then, when it is
  * closed, everything that has changed since. Waits for the disks. For one thread, but any thread may read the progress.
  */
 final class LogCopy {
@@ -27,14 +30,11 @@ final class LogCopy {
     private final Path to;
     private final AtomicLong copiedBytes = new AtomicLong();
 
-    /** What the segments held when they were copied. */
-    private final Set<SegmentVersion> copied = new HashSet<>();
+    /** What the segments held when they were copied, by the names of their files. */
+    private final Map<String, SegmentVersion> copied = new HashMap<>();
 
     /** The end of the copied records (exclusive). */
     private volatile long copiedTo;
-
-    /** Of the last copied segment. */
-    private long baseOffset = -1;
 
     LogCopy(SharedLog log, Path to) {
         this.log = log;
@@ -55,72 +55,98 @@ final class LogCopy {
         long allow(long wantedBytes);
     }
 
-    /** Copies the segments that are complete now, and not copied yet. Returns whether it has copied any, and may go on. */
-    boolean copyFull(Pace pace) throws IOException {
-        long endOffset = log.logEndOffset();
-        int before = copied.size();
-        while (copiedTo < endOffset) {
-            try (SegmentLease segment = log.leaseSealedAbove(baseOffset)) {
-                if (segment == null) {
-                    break;
-                }
-                SegmentVersion version = segment.version(); // first, so that a change during the copying is noticed
-                if (!write(nameOf(version), segment::transferTo, version.sizeBytes(), segment.modifiedMs(), pace)) {
-                    return false;
-                }
-                copied.add(version);
-                baseOffset = version.baseOffset();
+    /** The bytes of batches that the copy lacks now. */
+    long missingBytes() {
+        return log.segmentVersions().stream()
+                .mapToLong(version -> version.sizeBytes() - copiedOf(version))
+                .sum();
+    }
 
-                copiedTo = segment.endOffset();
+    /** Copies the batches that the copy lacks now, unless the pace ends that. */
+    void catchUp(Pace pace) throws IOException {
+        long lastBaseOffset = log.segmentBaseOffset(log.logEndOffset());
+        for (long baseOffset = -1; baseOffset < lastBaseOffset; ) {
+            try (SegmentLease segment = log.leaseAbove(baseOffset)) {
+                if (segment == null || !catchUp(segment, pace)) {
+                    return;
+                }
+                baseOffset = segment.baseOffset();
             }
         }
-        return copied.size() > before;
+    }
+
+    private boolean catchUp(SegmentLease segment, Pace pace) throws IOException {
+        long endOffset = segment.endOffset();
+        SegmentVersion version = segment.version(); // first, so that a change during the copying is noticed
+        String name = nameOf(version);
+        int from = copiedOf(version);
+        if (from == version.sizeBytes()) {
+            return true;
+        }
+        copied.remove(name);
+        try {
+            if (!write(name, segment::transferTo, from, version.sizeBytes(), segment.modifiedMs(), pace)) {
+                return false;
+            }
+            copied.put(name, version);
+            copiedTo = endOffset;
+        } catch (EOFException e) {
+            if (segment.version().bytesSharedWith(version) > 0) { // or else it was truncated, and is copied again
+                throw e;
+            }
+        }
+        return true;
     }
 
     /** Completes the copy of the closed log, whose files the caller owns now, and flushes it. */
     void complete() throws IOException {
         Set<String> wanted = names(log.directory());
-        Set<String> unchanged = new HashSet<>();
-        for (SegmentVersion version : log.segmentVersions()) {
-            (copied.contains(version) ? unchanged : wanted).add(nameOf(version));
-        }
+        Map<String, Integer> keptBytes = new HashMap<>();
+        log.segmentVersions().forEach(version -> keptBytes.put(nameOf(version), copiedOf(version)));
+        wanted.addAll(keptBytes.keySet());
         for (String present : names(to)) {
-            if (!unchanged.contains(present)) {
+            if (!keptBytes.containsKey(present)) {
                 FileRules.deleteIfExists(to.resolve(present));
             }
         }
-        wanted.removeAll(unchanged);
+        log.segmentVersions().stream()
+                .filter(version -> version.equals(copied.get(nameOf(version))))
+                .forEach(version -> wanted.remove(nameOf(version)));
         for (String name : wanted) {
             Path source = log.directory().resolve(name);
+            long modifiedMs = Files.getLastModifiedTime(source).toMillis();
             try (FileChannel in = FileChannel.open(source, StandardOpenOption.READ)) {
-                write(
-                        name,
-                        in::transferTo,
-                        in.size(),
-                        Files.getLastModifiedTime(source).toMillis(),
-                        bytes -> bytes);
+                write(name, in::transferTo, keptBytes.getOrDefault(name, 0), in.size(), modifiedMs, bytes -> bytes);
             }
         }
         DurableFiles.syncDirectory(to);
+    }
+
+    private int copiedOf(SegmentVersion version) {
+        return version.bytesSharedWith(copied.get(nameOf(version)));
     }
 
     private interface Source {
         long transferTo(long position, long maxBytes, FileChannel target) throws IOException;
     }
 
-    /** Returns false if the pace has ended it. */
-    private boolean write(String name, Source source, long sizeBytes, long modifiedMs, Pace pace) throws IOException {
+    /** Keeps the bytes of the copy below {@code from}. Returns false if the pace has ended it. */
+    private boolean write(String name, Source source, long from, long end, long modifiedMs, Pace pace)
+            throws IOException {
         Path target = to.resolve(name);
-        try (FileChannel out = FileChannel.open(target, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-            for (long done = 0; done < sizeBytes; ) {
-                long allowed = pace.allow(sizeBytes - done);
+        try (FileChannel out = FileChannel.open(target, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            long done = Math.min(from, out.size());
+            copiedBytes.addAndGet(done - out.size());
+            out.truncate(done).position(done);
+            while (done < end) {
+                long allowed = pace.allow(end - done);
                 if (allowed == 0) {
                     FileRules.deleteIfExists(target);
                     return false;
                 }
                 long more = source.transferTo(done, allowed, out);
                 if (more == 0) {
-                    throw new IOException(name + " of " + log.topicPartition() + " ends before byte " + sizeBytes);
+                    throw new EOFException(name + " of " + log.topicPartition() + " ends before byte " + end);
                 }
                 done += more;
                 copiedBytes.addAndGet(more);

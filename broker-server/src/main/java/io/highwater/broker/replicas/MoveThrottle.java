@@ -40,18 +40,15 @@ final class MoveThrottle {
         return 0;
     }
 
-    private long bytesPerSecond() {
+    long bytesPerSecond() {
         return config.current().getLong("replica.alter.log.dirs.io.max.bytes.per.second");
     }
 
     private synchronized long take(long bytes, double rate) {
         long nowNanos = System.nanoTime();
         if (bucket == null || bucket.perSecond() != rate) {
-            double windows = config.current().getInt("alter.log.dirs.replication.quota.window.num") - 1;
-            bucket = new RateBucket(
-                    rate,
-                    windows * config.current().getInt("alter.log.dirs.replication.quota.window.size.seconds"),
-                    nowNanos);
+            int savedSeconds = config.current().getInt("alter.log.dirs.replication.quota.window.size.seconds");
+            bucket = RateBucket.empty(rate, savedSeconds, nowNanos);
         }
         return bucket.takeUnlessInDebt((double) bytes, nowNanos);
     }

@@ -20,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves replicas from one log directory of this broker to another. Complete segments are copied while the replica is in
+ * Moves replicas from one log directory of this broker to another. Its batches are copied while the replica is in
  * use. Then the replica stops while the rest is copied; the clients of a leader wait for that, see {@link MovePauses}.
  * The old files stay until the copy is complete, so a crash loses nothing.
  *
@@ -30,11 +30,11 @@ import org.slf4j.LoggerFactory;
 final class ReplicaMoves {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaMoves.class);
 
-    /** A leader with a larger active segment closes it first, so that its clients wait for less to be copied. */
-    static final int MAX_REST_BYTES = 16 << 20;
+    /** With more left to copy, the replica does not stop yet, so that its clients wait for less. */
+    private static final int MAX_REST_BYTES = 16 << 20;
 
-    /** Producers may be faster than the copy. */
-    private static final int MAX_ROLLS = 3;
+    /** Without a throttle. Producers may be faster than the copy. */
+    private static final int MAX_ROUNDS = 4;
 
     private final PartitionMap map;
     private final DataDirectories directories;
@@ -239,24 +239,14 @@ final class ReplicaMoves {
 
     private void copyFull(Move move) throws IOException {
         BooleanSupplier stop = () -> isOver(move) || move.partition().isGone();
-        // A throttled round takes long, and what is written meanwhile must not be left for the stop of the replica.
-        boolean again = true;
-        while (again && !stop.getAsBoolean()) {
-            boolean wasLimited = throttle.isLimited();
-            again = move.copy().copyFull(bytes -> throttle.await(bytes, stop)) && (wasLimited || throttle.isLimited());
-        }
-        // The rest is copied at full speed, so the wait for it comes first.
-        long restBytes = move.partition().log().sizeBytes() - move.copy().copiedBytes();
-        while (restBytes > 0 && !stop.getAsBoolean()) {
-            restBytes -= throttle.await(restBytes, stop);
-        }
-        int rolls = 0;
-        while (!stop.getAsBoolean()) {
-            move.copy().copyFull(bytes -> stop.getAsBoolean() ? 0 : bytes);
-            if (rolls++ == MAX_ROLLS || !move.partition().maintenance().rollIfLeaderHasMore(MAX_REST_BYTES)) {
-                break;
-            }
-        }
+        // The rest is copied at full speed, so it must be no more than the throttle allows in a second.
+        int rounds = 0;
+        do {
+            rounds = throttle.isLimited() ? 0 : rounds + 1;
+            move.copy().catchUp(bytes -> throttle.await(bytes, stop));
+        } while (!stop.getAsBoolean()
+                && (rounds < MAX_ROUNDS || throttle.isLimited())
+                && move.copy().missingBytes() > Math.min(MAX_REST_BYTES, throttle.bytesPerSecond()));
         if (isOver(move)) {
             discard(move);
         } else if (move.partition().role().leading()) {

@@ -12,6 +12,7 @@ import io.highwater.broker.partition.FetchOutcome;
 import io.highwater.broker.partition.FetchSpec;
 import io.highwater.broker.partition.FetcherAction;
 import io.highwater.broker.partition.FollowerSide;
+import io.highwater.broker.partition.ForcedRolls;
 import io.highwater.broker.partition.Isolation;
 import io.highwater.broker.partition.Partition;
 import io.highwater.controlplane.TopicView;
@@ -103,7 +104,7 @@ class FullDiskTest {
             node.configure("orders", Map.of("file.delete.delay.ms", "3600000"));
             node.create("orders", 1);
             produce(node, "deleted");
-            assertThat(hosted(node).maintenance().rollIfLeaderHasMore(0)).isTrue();
+            assertThat(ForcedRolls.roll(hosted(node), node.clock.wallMs())).isTrue();
             produce(node, "kept");
             hosted(node).leaderSide().deleteRecords(1, 1_000).await();
             node.directories().get(0).beginReserve(new DiskReserve.Disk() {

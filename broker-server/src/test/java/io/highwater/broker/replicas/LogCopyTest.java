@@ -3,7 +3,10 @@ package io.highwater.broker.replicas;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.broker.partition.Batches;
+import io.highwater.broker.partition.FollowerSide;
 import io.highwater.broker.partition.Partition;
+import io.highwater.replication.EpochEnd;
+import io.highwater.replication.LeaderAnswer;
 import io.highwater.storage.compaction.CleanerSettings;
 import io.highwater.storage.compaction.CleaningPace;
 import io.highwater.storage.producer.VerificationGuards;
@@ -12,15 +15,22 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LogCopyTest {
     private static final String FIRST = "00000000000000000000.log";
@@ -53,17 +63,83 @@ class LogCopyTest {
     }
 
     @Test
-    void fullSegmentsAreCopiedFirst() throws IOException {
-        copy.copyFull(bytes -> bytes);
+    void theActiveSegmentIsCopiedAtThePaceToo() throws IOException {
+        copy.catchUp(bytes -> bytes);
 
-        assertThat(contents(to)).containsOnlyKeys(FIRST, SECOND);
-        assertThat(copy.copiedTo()).isEqualTo(2);
-        assertThat(copy.copiedBytes()).isEqualTo(Files.size(from.resolve(FIRST)) + Files.size(from.resolve(SECOND)));
+        assertThat(contents(to)).containsKeys(FIRST, SECOND).hasSize(3);
+        assertThat(copy.copiedTo()).isEqualTo(3);
+        assertThat(copy.copiedBytes()).isEqualTo(partition.log().sizeBytes());
+        assertThat(copy.missingBytes()).isZero();
+    }
+
+    @Test
+    void ofASegmentThatHasGrownOnlyTheNewBytesAreCopied() throws IOException {
+        node.configure("orders", Map.of("internal.segment.bytes", "100000"));
+        copy.catchUp(bytes -> bytes);
+        long before = partition.log().sizeBytes();
+        append("d");
+        List<Long> asked = new ArrayList<>();
+
+        assertThat(copy.missingBytes()).isEqualTo(partition.log().sizeBytes() - before);
+        copy.catchUp(bytes -> {
+            asked.add(bytes);
+            return bytes;
+        });
+        assertThat(asked).containsExactly(partition.log().sizeBytes() - before);
+        append("e");
+        complete();
+
+        assertThat(partition.log().segmentVersions()).hasSize(3);
+        assertThat(contents(to)).isEqualTo(contents(from));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSegmentThatIsTruncatedAndGrowsAgainIsCopiedAgain(boolean isDuringCopy) throws IOException {
+        node.configure("orders", Map.of("internal.segment.bytes", "100000"));
+        node.change(TestNode.view("orders", partition.topicId(), 0, 1, 1, 2, List.of(TestNode.ID, 2), Uuid.ZERO_UUID));
+        fetch("d", "e", "f");
+        copy.catchUp(bytes -> {
+            if (isDuringCopy && copy.copiedTo() == 2 && partition.logEndOffset() == 6) {
+                truncateTo(4);
+            }
+            return 1;
+        });
+        if (!isDuringCopy) {
+            truncateTo(4);
+        }
+        assertThat(partition.logEndOffset()).isEqualTo(4);
+        fetch("other", "records", "now");
+
+        complete();
+
+        assertThat(contents(to)).isEqualTo(contents(from));
+    }
+
+    private void truncateTo(long offset) {
+        answer(new EpochEnd(1, offset), MemoryRecords.EMPTY);
+    }
+
+    private void fetch(String... values) {
+        for (String value : values) {
+            MemoryRecords records = Batches.of(node.clock.wallMs(), value);
+            records.batches().forEach(batch -> {
+                batch.setLastOffset(partition.logEndOffset());
+                batch.setPartitionLeaderEpoch(1);
+            });
+            answer(null, records);
+        }
+    }
+
+    private void answer(@Nullable EpochEnd diverging, MemoryRecords records) {
+        FollowerSide follower = partition.followerSide();
+        follower.onAnswer(Objects.requireNonNull(follower.next()), new LeaderAnswer(null, 3, 0, diverging), records)
+                .await();
     }
 
     @Test
     void inTheEndTheCopyIsTheSame() throws IOException {
-        copy.copyFull(bytes -> bytes);
+        copy.catchUp(bytes -> bytes);
         deleteBelow(1);
         append("written meanwhile");
 
@@ -74,7 +150,7 @@ class LogCopyTest {
 
     @Test
     void aSegmentThatChangedAfterItWasCopiedIsCopiedAgain() throws Exception {
-        copy.copyFull(bytes -> bytes);
+        copy.catchUp(bytes -> bytes);
         node.configure("orders", Map.of("cleanup.policy", "compact", "internal.segment.bytes", "100"));
         partition.cleaning().clean(new CleanerSettings(1 << 16, 0.9, 1 << 12, Long.MAX_VALUE), CleaningPace.FREE);
 
@@ -85,7 +161,7 @@ class LogCopyTest {
 
     @Test
     void oneThatDidNotChangeIsNot() throws IOException {
-        copy.copyFull(bytes -> bytes);
+        copy.catchUp(bytes -> bytes);
         Files.writeString(to.resolve(FIRST), "Z".repeat(FIRST.length()));
 
         complete();
@@ -95,14 +171,14 @@ class LogCopyTest {
 
     @Test
     void copyingEndsWhenItIsToldTo() throws IOException {
-        copy.copyFull(bytes -> 0);
+        copy.catchUp(bytes -> 0);
 
         assertThat(contents(to)).isEmpty();
     }
 
     @Test
     void segmentsMayBeDeletedDuringTheCopying() throws IOException {
-        copy.copyFull(bytes -> {
+        copy.catchUp(bytes -> {
             if (copy.copiedTo() == 1) {
                 deleteBelow(2);
             }

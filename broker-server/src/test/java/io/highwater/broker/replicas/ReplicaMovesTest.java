@@ -106,20 +106,29 @@ class ReplicaMovesTest {
         }
     }
 
-    @Test
-    void aLeaderCopiesALargeActiveSegmentBeforeItStops() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theActiveSegmentIsCopiedUnderTheThrottleBeforeTheReplicaStops(boolean leads) throws Exception {
         try (TestNode node = new TestNode(dir("a"), dir("b"))) {
-            node.create("orders", 1, node.partitions.directories().get(0).id());
-            while (hosted(node).log().sizeBytes() <= ReplicaMoves.MAX_REST_BYTES) {
-                produce(node, "x".repeat(1_000_000));
+            node.config.applyDynamic(Map.of(), Map.of("replica.alter.log.dirs.io.max.bytes.per.second", "1"));
+            TopicView orders = node.create(
+                    "orders", 1, node.partitions.directories().get(0).id());
+            produce(node, "x".repeat(100_000));
+            if (!leads) {
+                node.change(follower("orders", orders, 1));
             }
-            long endOffset = hosted(node).logEndOffset();
+            Partition before = hosted(node);
 
             node.partitions.move(ORDERS, dir("b"));
-            awaitIn(node, 1);
 
-            assertThat(hosted(node).log().segmentBaseOffset(endOffset)).isEqualTo(endOffset);
-            assertThat(hosted(node).highWatermark()).isEqualTo(endOffset);
+            await().until(() -> node.partitions.directories().get(1).arriving().stream()
+                    .anyMatch(copy -> copy.sizeBytes() > 0 && copy.sizeBytes() < 1_000));
+            assertThat(before.isGone()).isFalse();
+            node.config.applyDynamic(Map.of(), Map.of());
+            await().until(() ->
+                    node.partitions.directories().get(1).partitions().size() == 1);
+            node.awaitWork();
+            assertThat(hosted(node).logEndOffset()).isOne();
         }
     }
 
@@ -476,14 +485,13 @@ class ReplicaMovesTest {
             node.create("orders", 1, node.partitions.directories().get(0).id());
             fill(node, 40);
             values(node); // so that the segments are open, and can still be copied
-            long activeSegment = hosted(node).log().segmentBaseOffset(40);
             CountDownLatch disk = node.keepDiskBusy(); // or the flush after a roll could notice first
             try {
                 Files.move(dir("a"), dir("unmounted"));
 
                 assertThat(node.partitions.move(ORDERS, dir("b"))).isEqualTo(Errors.NONE);
                 await().until(() -> node.partitions.directories().get(1).arriving().stream()
-                        .anyMatch(copy -> copy.offsetLag() == 40 - activeSegment));
+                        .anyMatch(copy -> copy.offsetLag() == 0));
             } finally {
                 disk.countDown();
             }

@@ -351,13 +351,10 @@ public abstract sealed class SharedLog implements LogOffsets permits PartitionLo
         return inOneState(view -> new LogSnapshot(state, view, endOffset));
     }
 
-    /** A lease on the first segment that begins above {@code baseOffset}; null if that is the active one, or none. */
-    public @Nullable SegmentLease leaseSealedAbove(long baseOffset) {
+    /** A lease on the first segment that begins above {@code baseOffset}; null if none does. */
+    public @Nullable SegmentLease leaseAbove(long baseOffset) {
         return inOneState(view -> {
             SegmentLease next = view.segmentAbove(baseOffset);
-            if (next == null || state.segments.conditionAbove(next.baseOffset()) == null) {
-                return null;
-            }
             view.keepSegment();
             return next;
         });

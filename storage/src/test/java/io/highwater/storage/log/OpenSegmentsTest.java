@@ -152,7 +152,7 @@ class OpenSegmentsTest {
 
     @Test
     void aLeaseOnAClosedSegmentOutlivesItsFiles() throws IOException {
-        try (SegmentLease lease = Objects.requireNonNull(log.leaseSealedAbove(4))) {
+        try (SegmentLease lease = Objects.requireNonNull(log.leaseAbove(4))) {
             log.truncateFullyAndStartAt(5, NOW);
             fixture.runTasks();
             becomeIdle();

@@ -6,6 +6,7 @@ import io.highwater.broker.interleaving.judge.Truth;
 import io.highwater.broker.interleaving.schedule.JdkSubstitutes;
 import io.highwater.broker.interleaving.schedule.Tasks;
 import io.highwater.broker.partition.AppendOutcome;
+import io.highwater.broker.partition.ForcedRolls;
 import io.highwater.storage.producer.VerificationGuards;
 import io.highwater.storage.validation.ValidationBudget;
 import io.vertx.core.Future;
@@ -69,7 +70,7 @@ final class Writers {
     void write(String letters) {
         for (int i = 0; i < letters.length(); i++) {
             if (letters.charAt(i) == '|') {
-                node.partition().maintenance().rollIfLeaderHasMore(0);
+                ForcedRolls.roll(node.partition(), node.clock.wallMs());
             } else {
                 write(letters.charAt(i), written++);
             }
