@@ -20,6 +20,7 @@ import io.highwater.coordination.runtime.StateRoom;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +38,7 @@ final class LimitAssembly {
     private final MemoryPool.Holding inBudget;
     private final Partitions partitions;
     private final Repeater thread = new Repeater("highwater-limits", this::tick, () -> {});
+    private final List<Coordinator<?>> included = new CopyOnWriteArrayList<>();
     private @Nullable Set<Uuid> cordoned;
 
     LimitAssembly(NodeParts node, StateCensus census, Partitions partitions, StartSteps steps) {
@@ -62,6 +64,7 @@ final class LimitAssembly {
                 kind,
                 () -> coordinators.stream().mapToLong(Coordinator::stateBytes).sum());
         coordinators.forEach(coordinator -> coordinator.limitBy(room));
+        included.addAll(coordinators);
     }
 
     /** @param loaded completes when the logs are open */
@@ -85,6 +88,10 @@ final class LimitAssembly {
             partitions.openSegments().limitSmallSegments(limit.maxSmallSegments());
             if (limit.isFull(StateKind.PRODUCERS)) {
                 partitions.hosted().forEach(each -> each.producers().forgetThoseWithoutRecords());
+            }
+            if (watch.takeRelief(Clock.SYSTEM.monotonicMs())) {
+                included.forEach(Coordinator::forgetExpired);
+                partitions.hosted().forEach(each -> each.maintenance().expireProducers());
             }
             cordon(node.live().current());
             return HeapWatch.isHalfEmpty() ? nextMs : LimitWatch.TICK_MS;

@@ -18,17 +18,28 @@ public final class LimitWatch {
     /** Counting costs time in proportion to the state, so it waits 1 ms for this much. */
     private static final long COUNTED_BYTES_PER_MS = 500_000;
 
+    /** At the limit, expired state is removed so often. Each round visits all state. */
+    private static final long RELIEF_INTERVAL_MS = 5_000;
+
     private final StateLimit limit;
     private final Supplier<StateCounts> census;
     private final LongPredicate isHeapFull;
     private StateCounts counts = StateCounts.NONE;
     private @Nullable Long countedAtMs;
+    private long nextReliefMs = Long.MIN_VALUE;
 
     /** @param isHeapFull see {@link HeapWatch#isFull} */
     public LimitWatch(StateLimit limit, Supplier<StateCounts> census, LongPredicate isHeapFull) {
         this.limit = limit;
         this.census = census;
         this.isHeapFull = isHeapFull;
+    }
+
+    /** Whether to remove expired state now. Its regular rounds can be an hour apart. */
+    public boolean takeRelief(long nowMs) {
+        boolean isDue = nowMs >= nextReliefMs && !limit.fullKinds().isEmpty();
+        nextReliefMs = isDue ? nowMs + RELIEF_INTERVAL_MS : nextReliefMs;
+        return isDue;
     }
 
     /** Looks at the heap, and counts if that is due. Returns the time until the next call. */

@@ -205,13 +205,12 @@ public final class StateLimit implements SeriesSource {
                 : List.of(Condition.trouble(
                         Cause.STATE_LIMIT,
                         "storing new state",
-                        "it has no room for new " + String.join(", ", refused)
-                                + ": it has reached highwater.state.max.bytes, or its heap is almost full",
+                        "it has no room for new " + String.join(", ", refused) + ": " + cause(),
                         ""));
     }
 
     /** The kinds of new state that there is no room for, in words. */
-    private List<String> fullKinds() {
+    List<String> fullKinds() {
         return Stream.of(StateKind.values())
                 .filter(this::isFull)
                 .map(StateKind::inWords)
@@ -300,7 +299,7 @@ public final class StateLimit implements SeriesSource {
         return bytes == null ? 0 : bytes.getAsLong();
     }
 
-    private String cause() {
+    private synchronized String cause() {
         if (isHeapFull) {
             return "its heap is almost full; delete topics or groups, or give it more heap";
         }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.highwater.coordination.runtime.StateRoom;
 import io.highwater.coordination.runtime.StateRoom.Need;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
@@ -60,6 +61,19 @@ class StateLimitTest {
         watch.onTick(9_000, MAX_BYTES);
         watch.onTick(9_000 + LimitWatch.TICK_MS, MAX_BYTES);
         assertThat(counted).hasValue(3);
+    }
+
+    @Test
+    void reliefIsDueOnlyAtTheLimitAndNotAtEachTick() {
+        LimitWatch watch = new LimitWatch(limit, () -> partitions(100), nowMs -> false);
+        watch.onTick(0, 1L << 30);
+        assertThat(watch.takeRelief(0)).isFalse();
+
+        watch.onTick(1, 1);
+
+        assertThat(limit.conditions()).singleElement().asString().contains("delete topics");
+        assertThat(List.of(watch.takeRelief(1), watch.takeRelief(5_000), watch.takeRelief(5_001)))
+                .containsExactly(true, false, true);
     }
 
     /** The sizes are percents of the limit. */

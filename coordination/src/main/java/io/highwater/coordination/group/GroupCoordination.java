@@ -112,6 +112,8 @@ public final class GroupCoordination extends Coordinator<GroupCoordinatorService
     /** Of {@code __consumer_offsets}. */
     private volatile int statePartitions = 1;
 
+    private volatile Runnable expiry = () -> {};
+
     /** The zero id matches every offset. */
     private volatile Function<String, @Nullable Uuid> topicIds = name -> Uuid.ZERO_UUID;
 
@@ -273,17 +275,23 @@ public final class GroupCoordination extends Coordinator<GroupCoordinatorService
                 new CurrentOffsets(name -> topicIds.apply(name)),
                 () -> !isExpirySuspended.getAsBoolean(),
                 tombstones -> history.onExpired(tombstones, config.offsetsRetentionMs()));
-        GroupCoordinatorService service = new GroupEngine(
+        GroupEngine.Started started = new GroupEngine(
                         nodeId, shared, newTimer(), new GroupCoordinatorRuntimeMetrics(registry()))
-                .service(
+                .start(
                         history.observe(
                                 newLoader(new GroupCoordinatorRecordSerde(), config.offsetsLoadBufferSize()),
                                 partitionCount),
                         history.observe(newWriter()),
                         new StatePersister(shareGroups.states(), this::reserve, shareGroups.maxWaitingBytes()),
                         shareGroups.asMetadataClient());
-        service.startup(() -> partitionCount);
-        return service;
+        expiry = started.forgetExpired();
+        started.service().startup(() -> partitionCount);
+        return started.service();
+    }
+
+    @Override
+    protected void forgetExpired(GroupCoordinatorService service) {
+        expiry.run();
     }
 
     @Override

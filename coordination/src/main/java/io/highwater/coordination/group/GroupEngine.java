@@ -25,8 +25,11 @@ import org.apache.kafka.server.util.timer.Timer;
 
 /** Puts the library's group coordinator together. Its own builder takes no {@link GroupShardBuilder}. */
 record GroupEngine(int nodeId, GroupShardBuilder.Shared shared, Timer timer, CoordinatorRuntimeMetrics metrics) {
+    /** @param forgetExpired begins a round of the expiry of offsets and groups in all shards */
+    record Started(GroupCoordinatorService service, Runnable forgetExpired) {}
+
     /** Starts its threads. */
-    GroupCoordinatorService service(
+    Started start(
             CoordinatorLoader<CoordinatorRecord> loader,
             PartitionWriter writer,
             Persister shareStates,
@@ -59,7 +62,9 @@ record GroupEngine(int nodeId, GroupShardBuilder.Shared shared, Timer timer, Coo
                 .withLogPrefix(name)
                 .withLogContext(log)
                 .build();
-        return GroupShardBuilder.service(shared, runtime, log, timer, shareStates, logEnds);
+        return new Started(
+                GroupShardBuilder.service(shared, runtime, log, timer, shareStates, logEnds),
+                () -> runtime.scheduleWriteAllOperation("ForgetExpired", GroupCoordinatorShard::cleanupGroupMetadata));
     }
 
     /** They match the patterns of subscriptions. */

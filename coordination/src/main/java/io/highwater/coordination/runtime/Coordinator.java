@@ -188,6 +188,17 @@ public abstract class Coordinator<E> implements AutoCloseable {
         room = newRoom;
     }
 
+    /** Removes what has expired, without waiting for the next regular round. Starts no engine. */
+    public final void forgetExpired() {
+        E running = engine;
+        if (running != null && !closed) {
+            forgetExpired(running);
+        }
+    }
+
+    /** Does not wait. A failure is left to the next round. */
+    protected void forgetExpired(E running) {}
+
     /** See {@link StateRoom#reserve}. */
     protected final StateRoom.Reservation reserve(long bytes, StateRoom.Need need) {
         return room.reserve(bytes, need);

@@ -35,7 +35,9 @@ import org.apache.kafka.common.message.ListTransactionsResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AddPartitionsToTxnRequest;
 import org.apache.kafka.common.requests.TransactionResult;
+import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorResult;
+import org.apache.kafka.coordinator.common.runtime.CoordinatorRuntime;
 import org.apache.kafka.coordinator.transaction.TransactionCoordinatorRecordSerde;
 import org.apache.kafka.server.common.TransactionVersion;
 import org.jspecify.annotations.Nullable;
@@ -168,6 +170,11 @@ public final class TransactionCoordination extends ShardCoordinator<TransactionS
     protected RecordWeight weigh(ByteBuffer key, ByteBuffer value) {
         return RecordWeight.of(BYTES_PER_ID_BYTE * Math.max(0, key.remaining() - USUAL_BYTES)
                 + PARTITION_BYTES / Integer.BYTES * Math.max(0, value.remaining() - USUAL_BYTES));
+    }
+
+    @Override
+    protected void forgetExpired(CoordinatorRuntime<TransactionShard, CoordinatorRecord> running) {
+        running.scheduleWriteAllOperation("ForgetExpired", TransactionShard::forgetExpired);
     }
 
     @Override
