@@ -135,6 +135,7 @@ final class ResponseWriter {
         }
         for (int i = 0; i <= last; i++) {
             ReferenceCounted part = encoded.parts().get(i);
+            unread.records.add(part);
             boolean timed = i == last && (answers++ & (TIMED_ONE_IN - 1)) == 0;
             ChannelFuture unused = ctx.write(part, timed ? timing(ctx, metrics.sendTime(inFlight)) : ctx.voidPromise());
         }
@@ -146,6 +147,7 @@ final class ResponseWriter {
         long sizeBytes = unflushedBytes;
         unflushedBytes = 0;
         ctx.flush();
+        unread.records.forgetSent();
         ChannelOutboundBuffer unsent = ctx.channel().unsafe().outboundBuffer();
         if (sizeBytes > 0 && unsent != null && unsent.totalPendingWriteBytes() > 0) {
             unread.add(sizeBytes);

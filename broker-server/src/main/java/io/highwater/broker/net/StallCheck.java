@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether a connection must give up its memory: if it has made no progress for a whole interval, and others wait
- * for that pool. Used on the event loop of the connection.
+ * for that pool. Or if it keeps a deleted segment on the disk. Used on the event loop of the connection.
  */
 final class StallCheck {
     /** Less of a request in one interval is no progress: a client would time out long before its end. */
@@ -53,6 +53,9 @@ final class StallCheck {
     String end(Channel channel) {
         Mark then = before;
         before = null;
+        if (unread.records.areOverdue()) {
+            return "it has not read a response whose records have left their log, and keeps their files on the disk";
+        }
         Mark now = mark(channel);
         if (then == null || then.requests != now.requests) {
             return null;

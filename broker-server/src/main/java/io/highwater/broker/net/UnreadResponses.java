@@ -3,6 +3,7 @@ package io.highwater.broker.net;
 import io.highwater.broker.api.Client;
 import io.highwater.broker.limits.memory.MemoryPool;
 import io.highwater.broker.limits.memory.MemoryPool.Holding;
+import io.highwater.wire.frame.UnsentRecords;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -43,6 +44,7 @@ final class UnreadResponses {
             .map(api -> (int) api.id)
             .collect(Collectors.toUnmodifiableSet());
 
+    final UnsentRecords records = new UnsentRecords();
     private final MemoryPool pool;
     private final Supplier<Client.Owner> owner;
     private final Runnable retry;
@@ -114,6 +116,7 @@ final class UnreadResponses {
     }
 
     void release(long bytes) {
+        records.forgetSent();
         if (unread != null) {
             unread.release(bytes);
         }

@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.highwater.broker.limits.memory.MemoryPool;
+import io.highwater.wire.frame.LeasedRecords;
 import io.highwater.wire.frame.PreEncodedMessage;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -57,6 +60,22 @@ class StallCheckTest {
             network.clock.skipUntil(STALL_MS, () -> network.clock.timersOf(STALL_MS) > 5);
             stopped.receive(1, ApiKeys.METADATA, Messages.METADATA);
         }
+    }
+
+    @Test
+    void aClientThatDoesNotReadIsClosedOnceItsRecordsAreOverdue() throws Exception {
+        AtomicBoolean isOverdue = new AtomicBoolean();
+        AtomicBoolean isReleased = new AtomicBoolean();
+        network.connect().send(1, new FetchRequestData(), Messages.FETCH);
+        LeasedRecords records = LeasedRecords.mapped(Messages.direct(new byte[50_000_000]), () -> isReleased.set(true));
+        network.nextCall().promise().complete(Messages.fetch(records.overdueWhen(isOverdue::get)));
+        network.clock.skipUntil(STALL_MS, () -> network.clock.timersOf(STALL_MS) > 5);
+        assertThat(isReleased).isFalse();
+
+        isOverdue.set(true);
+
+        network.clock.skipUntil(STALL_MS, isReleased::get);
+        assertThat(network.log.lines()).singleElement().asString().contains("keeps their files on the disk");
     }
 
     @Test

@@ -59,6 +59,7 @@ final class LogFiles {
         List<Path> files = new ArrayList<>(renamedBefore);
         for (Segment segment : segments) {
             files.addAll(segment.renameToDeleted(false));
+            segment.limitReadersTo(settings.retention().fileDeleteDelayMs());
             segment.close();
         }
         if (files.isEmpty()) {

@@ -84,6 +84,8 @@ final class LogLifecycle {
     static void abandon(LogState state, SegmentsToDelete segmentsToDelete) {
         if (!state.closed) {
             state.closed = true;
+            long delayMs = state.settings.retention().fileDeleteDelayMs();
+            state.segments.all().forEach(segment -> segment.limitReadersTo(delayMs));
             state.segments.all().forEach(state.hasSnapshot ? Segment::closeWithinLimit : Segment::close);
             segmentsToDelete.close();
         }

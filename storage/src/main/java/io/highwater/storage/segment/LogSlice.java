@@ -121,6 +121,14 @@ public final class LogSlice {
         return segment != null && segment.sizeBytes() < (long) position + sizeBytes;
     }
 
+    /**
+     * Whether its segment was deleted, or its log closed, at least {@code file.delete.delay.ms} ago. It can still be read,
+     * but may keep the whole segment on the disk.
+     */
+    public boolean isOverdue() {
+        return segment != null && segment.areReadersOverdue();
+    }
+
     /** Whether the slice is so large that a file region is cheaper to send. */
     public boolean prefersFileRegion() {
         return segment != null && sizeBytes >= FILE_REGION_MIN_BYTES;

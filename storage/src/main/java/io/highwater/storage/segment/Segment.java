@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,6 +31,9 @@ public final class Segment {
     private final HotTail hotTail;
     private final SegmentPositions positions;
     private final SegmentTimestamps timestamps;
+
+    /** When readers begin to keep it on the disk for too long, by {@link System#nanoTime}. Null while it is in a log. */
+    private volatile @Nullable Long overdueAtNanos;
 
     // For the owner only.
     private final SegmentIndexer indexer;
@@ -343,6 +347,16 @@ public final class Segment {
     /** Closes the files until they are needed again, unless they are in use. */
     public void closeFiles() {
         handles.closeIfUnused();
+    }
+
+    /** Call before {@link #close}: after this time, its slices are {@linkplain LogSlice#isOverdue overdue}. */
+    public void limitReadersTo(long delayMs) {
+        overdueAtNanos = System.nanoTime() + Math.min(TimeUnit.MILLISECONDS.toNanos(delayMs), Long.MAX_VALUE / 2);
+    }
+
+    boolean areReadersOverdue() {
+        Long atNanos = overdueAtNanos;
+        return atNanos != null && System.nanoTime() - atNanos >= 0;
     }
 
     /** Returns the owner's lease: the files are closed after the last reader. */

@@ -25,6 +25,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Open files and mappings follow the use of a log, not its size. */
 class OpenSegmentsTest {
@@ -148,6 +150,26 @@ class OpenSegmentsTest {
         assertThat(slices).extracting(LogSlice::isEmpty).containsExactly(false, false, true, false);
         assertThat(slices.get(1).view().getLong(0)).isOne();
         slices.forEach(LogSlice::release);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, true", "3600000, false", "9223372036854775807, false"})
+    void aSliceOfADeletedSegmentOrClosedLogIsOverdueAfterTheDelay(long delayMs, boolean isOverdue) throws IOException {
+        log.close();
+        log = fixture.with("file.delete.delay.ms", delayMs).openClean();
+        LogSlice deleted = read(0, true);
+        LogSlice kept = read(SEGMENTS - 1, true);
+
+        log.raiseLogStartOffset(1);
+        log.retain(NOW, SEGMENTS);
+        fixture.runTasks();
+
+        assertThat(deleted.isOverdue()).isEqualTo(isOverdue);
+        assertThat(kept.isOverdue()).isFalse();
+        log.abandon();
+        assertThat(kept.isOverdue()).isEqualTo(isOverdue);
+        deleted.release();
+        kept.release();
     }
 
     @Test

@@ -12,6 +12,10 @@ final class LeasedFileRegion extends DefaultFileRegion {
         this.lease = lease;
     }
 
+    LeasedRecords lease() {
+        return lease;
+    }
+
     /** Each transport calls this before each write to the socket. */
     @Override
     public void open() {

@@ -30,6 +30,7 @@ public final class LeasedRecords implements BaseRecords {
     private final AtomicBoolean released = new AtomicBoolean();
     private BooleanSupplier isTruncated = () -> false;
 
+    private BooleanSupplier isOverdue = () -> false;
     private @Nullable Pages pages;
 
     /** The memory behind a view of a mapped file, which the system may take away while a response waits. */
@@ -77,6 +78,20 @@ public final class LeasedRecords implements BaseRecords {
     public LeasedRecords unlessTruncated(BooleanSupplier condition) {
         isTruncated = condition;
         return this;
+    }
+
+    /** Once the condition holds, no client may keep them waiting; see {@link UnsentRecords}. Call it before they are shared. */
+    public LeasedRecords overdueWhen(BooleanSupplier condition) {
+        isOverdue = condition;
+        return this;
+    }
+
+    boolean isOverdue() {
+        return isTruncated.getAsBoolean() || isOverdue.getAsBoolean();
+    }
+
+    boolean isReleased() {
+        return released.get();
     }
 
     /** They are in a mapped file; see {@link #reload}. Call it before they are shared. */
