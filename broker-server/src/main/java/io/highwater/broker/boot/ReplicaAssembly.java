@@ -9,6 +9,7 @@ import io.highwater.broker.coordinator.Coordinators;
 import io.highwater.broker.disk.DiskWorkers;
 import io.highwater.broker.inspection.Condition;
 import io.highwater.broker.limits.memory.HeapBound;
+import io.highwater.broker.limits.memory.Pool;
 import io.highwater.broker.limits.quota.ReplicationThrottle;
 import io.highwater.broker.metrics.CleanerMetrics;
 import io.highwater.broker.metrics.FetcherMetrics;
@@ -209,6 +210,7 @@ final class ReplicaAssembly {
                 () -> controlPlane.lifecycle().brokerEpoch(),
                 throttle("follower", () -> config.current().getLong("follower.replication.throttled.rate")),
                 peers,
+                node.network().memory().pool(Pool.REPLICATION),
                 Clock.SYSTEM);
         steps.done("fetchers", fetchers::close);
         node.metrics().add(new FetcherMetrics(fetchers::sample));

@@ -92,7 +92,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
     private final RequestRouter router;
     private final NetworkMetrics metrics;
     private final Clock clock;
-    private final MemoryBudget budget;
+    final MemoryBudget budget;
     private final FrameMemory memory;
     private final MemoryPool costs;
     private final long maxFrameBytes;

@@ -2,6 +2,8 @@ package io.highwater.broker.net;
 
 import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.api.RequestMemory;
+import io.highwater.broker.limits.memory.MemoryPool.Holding;
+import io.highwater.broker.limits.memory.Pool;
 import io.highwater.broker.metrics.AnsweredRequest;
 import io.highwater.wire.frame.Request;
 import io.vertx.core.AsyncResult;
@@ -110,6 +112,11 @@ final class InFlightRequest
     @Override
     public void waits(int partitions, Runnable answerEarly) {
         cost.waits((long) partitions * WAITING_PARTITION_BYTES, answerEarly);
+    }
+
+    @Override
+    public Holding forRewrites() {
+        return connection.budget.pool(Pool.REWRITES).open(connection.owner());
     }
 
     /** Whether the records are still needed. Any thread. */

@@ -17,6 +17,7 @@ import io.highwater.storage.log.PartitionLog;
 import io.highwater.storage.log.RemoteEnd;
 import io.highwater.storage.log.SharedLog;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -56,7 +57,6 @@ public final class FollowerSide {
     private final LogMaintenance maintenance;
     private final ReplicaLog facts;
     private volatile long fetcherLag = -1;
-    private volatile Future<?> copyInUse = GO_ON;
     private volatile FollowerListener listener = FollowerListener.NONE;
 
     private volatile boolean isPaused;
@@ -101,11 +101,6 @@ public final class FollowerSide {
     private record Response(FetchPosition asked, LeaderAnswer answer, FetchedRecords records, int sizeBytes) {
         Decision decision(ReplicaLog facts) {
             return follower -> follower.onAnswer(asked, answer, facts);
-        }
-
-        /** One that outlives the network's buffer. */
-        Response copy() {
-            return new Response(asked, answer, records.copy(), sizeBytes);
         }
 
         /** For an outcome, which the fetcher keeps together with all that led to it. */
@@ -206,13 +201,21 @@ public final class FollowerSide {
         });
     }
 
+    /** Lets fetched records outlive the call that has brought them. */
+    public interface Keeper {
+        /** The same records, which stay valid until the future completes. Null if there is no memory for them. */
+        @Nullable
+        FetchedRecords keep(FetchedRecords records, Future<?> until);
+    }
+
     /**
      * The leader has answered. Never fails; a disk that does is reported as a produce would.
      *
      * @param asked what {@link #next} said
-     * @param records that came with it, not looked at after this has returned
+     * @param records that came with it, not looked at after this has returned, unless they are kept for a disk worker
      */
-    public Future<FetcherAction> onAnswer(FetchPosition asked, LeaderAnswer answer, MemoryRecords records) {
+    public Future<FetcherAction> onAnswer(
+            FetchPosition asked, LeaderAnswer answer, MemoryRecords records, Keeper keeper) {
         // Reads every byte, and so comes before the lock.
         Response response =
                 new Response(asked, answer, FetchedRecords.of(records, asked.leaderEpoch()), records.sizeInBytes());
@@ -220,7 +223,12 @@ public final class FollowerSide {
         if (!(handled instanceof Handled.NeedsWorker worker)) {
             return conclude(response, handled);
         }
-        Response kept = response.copy();
+        Promise<Handled> used = Promise.promise();
+        FetchedRecords lasting = keeper.keep(response.records, used.future());
+        if (lasting == null) {
+            return BACK_OFF;
+        }
+        Response kept = new Response(asked, answer, lasting, response.sizeBytes);
         Future<Handled> later = worker.mustBorrow
                 ? tasks.submit(() -> appendToBorrowedLog(kept), NOT_USED)
                 : services.disk()
@@ -228,14 +236,14 @@ public final class FollowerSide {
                                 Lane.APPEND,
                                 tasks.directory().disk(),
                                 () -> shared.preparation().attempt(() -> attempt(kept)));
-        copyInUse = later;
+        later.onComplete(used);
         Response rest = response.withoutRecords();
-        return later.compose(result -> conclude(rest, result), this::diskFailed);
+        return used.future().compose(result -> conclude(rest, result), this::diskFailed);
     }
 
-    /** Completes when no copy of the records of the last answer waits on the heap for a disk worker. */
-    public Future<?> copyInUse() {
-        return copyInUse;
+    /** The same, with a copy that is not counted. */
+    public Future<FetcherAction> onAnswer(FetchPosition asked, LeaderAnswer answer, MemoryRecords records) {
+        return onAnswer(asked, answer, records, (fetched, until) -> fetched.copy());
     }
 
     private Handled attempt(Response response) {

@@ -4,6 +4,7 @@ import io.highwater.broker.metrics.watch.ThreadActivity;
 import io.highwater.broker.thread.FatalErrors;
 import io.highwater.wire.frame.FrameDecoder;
 import io.highwater.wire.frame.FrameReceiveAllocator;
+import io.highwater.wire.frame.ResponseMemory;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
@@ -41,6 +42,7 @@ public final class PeerConnection extends ChannelInboundHandlerAdapter {
     private final RefusingBroker refusing;
     private final @Nullable PeerLogin login;
     private final ArrayDeque<Pending> pending = new ArrayDeque<>();
+    private final ResponseMemory memory = new ResponseMemory();
     private int lastCorrelationId;
     private @Nullable IOException failure;
     private @Nullable SilenceWatch silence;
@@ -87,7 +89,7 @@ public final class PeerConnection extends ChannelInboundHandlerAdapter {
         this.timeoutMs = limits.timeoutMs();
         this.channel = vertxHandler.channel();
         this.loop = channel.eventLoop();
-        FrameDecoder decoder = new FrameDecoder(limits.maxAnswerBytes(), (frameBytes, isWhole, first) -> true);
+        FrameDecoder decoder = new FrameDecoder(limits.maxAnswerBytes(), memory);
         channel.config().setAllocator(PooledByteBufAllocator.DEFAULT);
         if (security.tls() == null) {
             channel.config().setRecvByteBufAllocator(new FrameReceiveAllocator(decoder));
@@ -215,6 +217,7 @@ public final class PeerConnection extends ChannelInboundHandlerAdapter {
                 throw new IOException("a response without a request");
             }
             expectNext();
+            memory.onArrived(frame);
             ApiMessage response = decode(next, frame);
             refusing.onResponse(next.request(), response);
             next.answer().received(response);
@@ -224,6 +227,7 @@ public final class PeerConnection extends ChannelInboundHandlerAdapter {
             }
             fail(e instanceof IOException io ? io : new IOException("an invalid response: " + e, e));
         } finally {
+            memory.clear();
             frame.release();
         }
     }
@@ -257,6 +261,11 @@ public final class PeerConnection extends ChannelInboundHandlerAdapter {
         fail(cause instanceof IOException io ? io : new IOException(cause.getMessage(), cause));
     }
 
+    /** That of the response that arrives, or is being handled. */
+    public ResponseMemory memory() {
+        return memory;
+    }
+
     /** Whether requests can still be sent. */
     public boolean isOpen() {
         return failure == null;
@@ -282,6 +291,7 @@ public final class PeerConnection extends ChannelInboundHandlerAdapter {
             return;
         }
         failure = cause;
+        memory.end();
         if (timer != null) {
             timer.cancel(false);
         }

@@ -239,9 +239,14 @@ class FlushedTransactionsTest {
             batch.setLastOffset(asked.fetchOffset());
             batch.setPartitionLeaderEpoch(1);
         });
-        Future<FetcherAction> ready =
-                partition.followerSide().onAnswer(asked, new LeaderAnswer(null, 0, 0, null), records);
-        partition.followerSide().copyInUse().await();
+        List<Future<?>> appends = new ArrayList<>();
+        Future<FetcherAction> ready = partition
+                .followerSide()
+                .onAnswer(asked, new LeaderAnswer(null, 0, 0, null), records, (kept, until) -> {
+                    appends.add(until);
+                    return kept;
+                });
+        appends.forEach(append -> append.await());
         return ready;
     }
 

@@ -7,6 +7,7 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.TimestampType;
+import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 import org.apache.kafka.common.record.internal.MutableRecordBatch;
 import org.apache.kafka.common.record.internal.RecordBatch;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Rewrites a checked batch with another codec or with consecutive offsets. Records are copied through a small buffer,
- * never held whole in memory, and the output stops at {@code max.message.bytes}.
+ * never held whole in memory, and the output is one buffer that never grows.
  */
 final class BatchRewriter {
     private static final int LENGTH_AT = 8;
@@ -30,19 +31,68 @@ final class BatchRewriter {
 
     private static final int LOG_APPEND_TIME_BIT = 0x08;
 
+    /** A new offset can make a record and its length longer by so much. */
+    private static final int MAX_RECORD_GROWTH_BYTES = 5;
+
+    /** Snappy adds at most a sixth to what it cannot compress, and the other codecs far less. */
+    private static final int CODEC_GROWTH_PART = 5;
+
+    private static final int CODEC_FRAME_BYTES = 1 << 10;
+
     private final ByteBuffer sourceBytes;
     private final MutableRecordBatch source;
     private final Compression target;
     private final int maxBytes;
-    private final ByteBufferOutputStream output;
+    private final FixedOutput output;
 
     BatchRewriter(ByteBuffer sourceBytes, MutableRecordBatch source, Compression target, int maxBytes) {
         this.sourceBytes = sourceBytes;
         this.source = source;
         this.target = target;
         this.maxBytes = maxBytes;
-        this.output = new ByteBufferOutputStream(
-                Math.max(DefaultRecordBatch.RECORD_BATCH_OVERHEAD, Math.min(maxBytes, 2 * sourceBytes.limit())));
+        this.output = new FixedOutput(maxBytes);
+    }
+
+    /** The size of a buffer that holds the new batch, unless that is larger than {@code maxBytes}. */
+    static int capacity(RecordChecks checked, MutableRecordBatch source, Compression target, long maxBytes) {
+        long bytes = checked.inflatedBytes;
+        if (!checked.inSequence) {
+            bytes += (long) MAX_RECORD_GROWTH_BYTES * source.countOrNull();
+        }
+        if (target.type() != CompressionType.NONE) {
+            bytes += bytes / CODEC_GROWTH_PART + CODEC_FRAME_BYTES;
+        }
+        return (int) Math.max(DefaultRecordBatch.RECORD_BATCH_OVERHEAD, Math.min(bytes, maxBytes));
+    }
+
+    /** Counts what does not fit, instead of growing. */
+    private static final class FixedOutput extends ByteBufferOutputStream {
+        long droppedBytes;
+
+        FixedOutput(int capacity) {
+            super(capacity);
+        }
+
+        @Override
+        public void write(int value) {
+            if (admit(1)) {
+                super.write(value);
+            }
+        }
+
+        @Override
+        public void write(byte[] bytes, int offset, int length) {
+            if (admit(length)) {
+                super.write(bytes, offset, length);
+            }
+        }
+
+        private boolean admit(int length) {
+            if (droppedBytes > 0 || length > remaining()) {
+                droppedBytes += length;
+            }
+            return droppedBytes == 0;
+        }
     }
 
     /** The whole new batch, or null if it would be larger than allowed. */
@@ -78,8 +128,8 @@ final class BatchRewriter {
     }
 
     /** Bytes written so far; a compressor may still hold more. */
-    int sizeBytes() {
-        return output.position();
+    long sizeBytes() {
+        return output.position() + output.droppedBytes;
     }
 
     /**

@@ -167,14 +167,25 @@ public final class BatchValidator {
         if (budget.postpones(rebuildBytes)) {
             return ValidatedRecords.POSTPONED;
         }
+        long maxBytes = Math.min(settings.messages().maxBytes(), budget.room().maxBytes());
+        int capacity = BatchRewriter.capacity(checks, batch, target, maxBytes);
+        if (!budget.room().tryTake(capacity)) {
+            budget.done(-checks.workBytes); // the checks are repeated, and must count only once
+            return ValidatedRecords.POSTPONED;
+        }
         budget.done(rebuildBytes);
         try (RecordInput records = source.open(buffer, codec)) {
-            BatchRewriter rebuild =
-                    new BatchRewriter(buffer, batch, target, settings.messages().maxBytes());
+            BatchRewriter rebuild = new BatchRewriter(buffer, batch, target, capacity);
             ByteBuffer rebuilt = rebuild.from(records, timestampType, maxTimestamp);
-            return rebuilt == null
+            if (rebuilt != null) {
+                return ValidatedRecords.accepted(new PreparedBatch(rebuilt, firstBatch(rebuilt)));
+            }
+            return maxBytes == settings.messages().maxBytes()
                     ? tooLarge(rebuild.sizeBytes(), settings)
-                    : ValidatedRecords.accepted(new PreparedBatch(rebuilt, firstBatch(rebuilt)));
+                    : ValidatedRecords.refused(
+                            Errors.MESSAGE_TOO_LARGE,
+                            "with the codec " + target.type() + " the batch has more than " + maxBytes
+                                    + " bytes, the limit for a rewritten batch on this heap; send it with that codec");
         } catch (IOException e) {
             throw new IllegalStateException("a batch that was read once could not be read again", e);
         }

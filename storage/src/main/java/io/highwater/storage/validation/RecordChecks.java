@@ -39,6 +39,9 @@ final class RecordChecks {
     /** Size of the whole batch after decompression; set by {@link #over}. */
     long inflatedBytes;
 
+    /** What {@link #over} has taken of the budget. */
+    long workBytes;
+
     /**
      * Whether the records have the offsets 0, 1, 2 and so on. Those of some old clients do not, and their batches are
      * rewritten.
@@ -60,7 +63,8 @@ final class RecordChecks {
             return over(cursor, compressed, budget.leftBytes(), budget);
         } finally {
             inflatedBytes = cursor.inflatedBytes();
-            budget.done(compressed ? inflatedBytes : inflatedBytes / ValidationBudget.UNCOMPRESSED_FRACTION);
+            workBytes = compressed ? inflatedBytes : inflatedBytes / ValidationBudget.UNCOMPRESSED_FRACTION;
+            budget.done(workBytes);
         }
     }
 

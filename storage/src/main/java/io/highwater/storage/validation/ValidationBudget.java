@@ -23,6 +23,7 @@ public final class ValidationBudget {
     private final long maxBytes;
     private final boolean postpones;
     private long doneBytes;
+    private RewriteRoom room = RewriteRoom.UNLIMITED;
 
     private ValidationBudget(long maxBytes, boolean postpones) {
         this.maxBytes = maxBytes;
@@ -42,6 +43,16 @@ public final class ValidationBudget {
     /** No limit for the request; each batch still has its own. */
     public static ValidationBudget unbounded() {
         return new ValidationBudget(Long.MAX_VALUE, false);
+    }
+
+    /** Makes this budget ask there before each rewrite. Then a worker's batch can be postponed too. */
+    public ValidationBudget rewritingIn(RewriteRoom newRoom) {
+        room = newRoom;
+        return this;
+    }
+
+    RewriteRoom room() {
+        return room;
     }
 
     /** Whether the thread serves nobody else, and may take as long as it needs. */

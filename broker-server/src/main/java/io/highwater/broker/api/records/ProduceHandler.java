@@ -12,6 +12,7 @@ import io.highwater.broker.partition.Partition;
 import io.highwater.broker.replicas.PartitionLookup;
 import io.highwater.broker.replicas.Partitions;
 import io.highwater.broker.replicas.UnconfirmedWrites;
+import io.highwater.broker.thread.FatalErrors;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.storage.validation.ValidationBudget;
 import io.vertx.core.Future;
@@ -108,7 +109,8 @@ final class ProduceHandler implements ApiHandler<ProduceRequestData> {
             prepared.onSuccess(ready -> workers.execute(appends)).onFailure(turn::fail);
             return turn.answer();
         }
-        ValidationBudget onLoop = ValidationBudget.postponedBeyond(CHECKED_ON_LOOP_BYTES);
+        ValidationBudget onLoop =
+                ValidationBudget.postponedBeyond(CHECKED_ON_LOOP_BYTES).rewritingIn(appends.rewrites);
         while (appends.hasNext()) {
             if (!appends.appendNext(onLoop)) {
                 return turn.answer();
@@ -127,6 +129,7 @@ final class ProduceHandler implements ApiHandler<ProduceRequestData> {
         private final ProduceRequestData body;
         private final ProduceTurn turn;
         private final ProduceAccess access;
+        private final RewriteMemory rewrites;
         private final Iterator<TopicProduceData> topics;
         private @Nullable TopicProduceData topic;
         private int next;
@@ -140,6 +143,7 @@ final class ProduceHandler implements ApiHandler<ProduceRequestData> {
             this.request = request;
             this.body = body;
             this.turn = turn;
+            this.rewrites = new RewriteMemory(request);
             this.access = ProduceAccess.of(request, body, image);
             this.topics = body.topicData().iterator();
         }
@@ -181,9 +185,15 @@ final class ProduceHandler implements ApiHandler<ProduceRequestData> {
         boolean appendNext(ValidationBudget work) {
             TopicProduceData of = Objects.requireNonNull(topic);
             PartitionProduceData partition = of.partitionData().get(next);
-            Future<AppendOutcome> outcome = produce(this, of, partition, work);
+            Future<AppendOutcome> outcome;
+            try {
+                outcome = produce(this, of, partition, work);
+            } catch (RuntimeException | Error e) {
+                rewrites.release();
+                throw e;
+            }
             if (outcome.result() instanceof AppendOutcome.Postponed) {
-                workers.execute(this);
+                rewrites.whenReady(() -> workers.execute(this));
                 return false;
             }
             if (outcome.result() instanceof AppendOutcome.Queued queued) {
@@ -219,6 +229,7 @@ final class ProduceHandler implements ApiHandler<ProduceRequestData> {
         }
 
         private void add(TopicProduceData of, PartitionProduceData partition, Future<AppendOutcome> outcome) {
+            rewrites.release();
             if (outcome.succeeded() && outcome.result().error() != Errors.NONE) {
                 refusedBatches.onRefused(of, partition, outcome.result().error(), request.arrivalNanos());
             }
@@ -235,6 +246,7 @@ final class ProduceHandler implements ApiHandler<ProduceRequestData> {
         }
 
         void end() {
+            rewrites.release();
             checked.end().run();
             request.doneWithRecords();
             turn.allAdded();
@@ -256,12 +268,13 @@ final class ProduceHandler implements ApiHandler<ProduceRequestData> {
                     return;
                 }
                 if (onWorker == null) {
-                    onWorker = ValidationBudget.ofRequest(request.sizeBytes());
+                    onWorker = ValidationBudget.ofRequest(request.sizeBytes()).rewritingIn(rewrites);
                 }
                 if (appendNext(onWorker)) {
                     goOn();
                 }
-            } catch (RuntimeException e) {
+            } catch (RuntimeException | Error e) {
+                FatalErrors.check(e);
                 turn.fail(e);
             }
         }

@@ -11,6 +11,7 @@ public enum HeapBound {
             HeapShare.of(1, 8).atLeastMiB(16).atMostMiB(256),
             "the heap that one request becomes, about 450 bytes for each partition"),
     ONE_RESPONSE(HeapShare.of(1, 4).atLeastMiB(64).atMostMiB(1024), "one response, without its records"),
+    REWRITTEN_BATCH(HeapShare.of(1, 5), "one batch that gets another codec; a larger one is refused as too large"),
     ONE_HTTP_ANSWER(HeapShare.of(1, 8).atLeastMiB(8), "one JSON answer over HTTP, or one event of a stream"),
     SEARCHED_BATCH(
             HeapShare.of(1, 32).atLeastMiB(8).atMostMiB(32),

@@ -20,6 +20,16 @@ public enum Pool {
             Use.PASSING,
             "responses that their clients have not read, without the records",
             "Requests wait"),
+    REWRITES(
+            HeapShare.of(1, 8),
+            Use.PASSING,
+            "batches that get another codec, until they are written",
+            "Their requests wait"),
+    REPLICATION(
+            HeapShare.of(1, 4),
+            Use.LASTING,
+            "responses of leaders while they arrive, and their records while these wait for a disk",
+            "Records that would have to wait are fetched again later"),
     HTTP(
             HeapShare.of(1, 8).atLeastMiB(8),
             Use.PASSING,

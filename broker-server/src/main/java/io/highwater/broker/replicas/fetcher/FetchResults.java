@@ -1,10 +1,14 @@
 package io.highwater.broker.replicas.fetcher;
 
+import io.highwater.broker.limits.memory.MemoryPool;
 import io.highwater.broker.limits.quota.ReplicationThrottle;
 import io.highwater.broker.partition.FetcherAction;
+import io.highwater.broker.partition.FollowerSide;
+import io.highwater.broker.partition.Partition;
 import io.highwater.broker.peer.LeaderAnswers;
 import io.highwater.broker.time.Clock;
 import io.highwater.replication.FetchPosition;
+import io.highwater.wire.frame.ResponseMemory;
 import io.vertx.core.Future;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -43,6 +47,7 @@ final class FetchResults {
             LeaderConnector connector,
             PeerSettings settings,
             ReplicationThrottle throttle,
+            MemoryPool memory,
             Clock clock,
             Runnable onIdle,
             Runnable onSynced) {
@@ -54,12 +59,12 @@ final class FetchResults {
         this.onSynced = onSynced;
         this.round = new SyncRound(
                 connector.loop(), (followed, outcome) -> whenDone(followed, outcome, Errors.NONE), onIdle);
-        this.copies = new WaitingCopies(settings.responseMaxBytes() / 2, connector.loop(), onIdle);
+        this.copies = new WaitingCopies(memory, settings.responseMaxBytes() / 2, connector.loop(), onIdle);
     }
 
-    /** Whether the next request has to wait for the syncs of the last response. */
-    boolean awaitsSyncs() {
-        return round.holdsBack();
+    /** Whether the next request has to wait for the syncs of the last response, or for its memory. */
+    boolean holdsBack() {
+        return round.holdsBack() || copies.holdsBackAll();
     }
 
     /** The records that wait for disk workers. */
@@ -82,7 +87,7 @@ final class FetchResults {
                 for (PartitionData data : topic.partitions()) {
                     FollowedPartition followed = session.asked(topic.topicId(), data.partitionIndex());
                     if (followed != null && !followed.isRemoved()) {
-                        handle(followed, data, outOfRange, transactions);
+                        handle(followed, data, leader.peer().memory(), outOfRange, transactions);
                     }
                 }
             }
@@ -98,6 +103,7 @@ final class FetchResults {
     private void handle(
             FollowedPartition followed,
             PartitionData data,
+            ResponseMemory memory,
             Map<FollowedPartition, FetchPosition> outOfRange,
             SyncGroup transactions) {
         FetchPosition asked = followed.sentPosition();
@@ -110,13 +116,10 @@ final class FetchResults {
         if (sizeBytes > 0) {
             throttle.record(followed.partition().topicPartition(), sizeBytes);
         }
-        Future<FetcherAction> outcome = followed.partition()
-                .followerSide()
-                .onAnswer(asked, LeaderAnswers.of(data), LeaderAnswers.records(data));
-        copies.countUntil(
-                followed.partition().followerSide().copyInUse(),
-                followed.partition().disk(),
-                sizeBytes);
+        Partition partition = followed.partition();
+        FollowerSide.Keeper keeper = (records, until) -> copies.keep(records, memory, partition.disk(), until);
+        Future<FetcherAction> outcome =
+                partition.followerSide().onAnswer(asked, LeaderAnswers.of(data), LeaderAnswers.records(data), keeper);
         if (error == Errors.NONE) {
             followed.updateLag(data.highWatermark());
         }

@@ -1,5 +1,6 @@
 package io.highwater.broker.replicas.fetcher;
 
+import io.highwater.broker.limits.memory.MemoryPool;
 import io.highwater.broker.limits.quota.ReplicationThrottle;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.peer.PeerConnection;
@@ -35,6 +36,7 @@ final class ReplicaFetcher {
 
     private final LeaderConnector connector;
     private final PeerSettings settings;
+    private final MemoryPool memory;
     private final Clock clock;
     private final EventLoop loop;
     private final FetcherPartitions partitions;
@@ -44,6 +46,7 @@ final class ReplicaFetcher {
         @Override
         public void connected(LeaderConnection connected) {
             connection = connected;
+            connected.peer().memory().reportTo(memory.open(MemoryPool.NODES)::resize);
             isFirstAfterFailure = connector.hasFailed();
             fetchNextOrRetry();
         }
@@ -72,14 +75,21 @@ final class ReplicaFetcher {
     private boolean closed;
     private @Nullable ScheduledFuture<?> timer;
 
-    ReplicaFetcher(LeaderConnector connector, PeerSettings settings, ReplicationThrottle throttle, Clock clock) {
+    ReplicaFetcher(
+            LeaderConnector connector,
+            PeerSettings settings,
+            ReplicationThrottle throttle,
+            MemoryPool memory,
+            Clock clock) {
+        this.memory = memory;
         this.connector = connector;
         this.settings = settings;
         this.clock = clock;
         this.loop = connector.loop();
         this.session = new FetchSessionHandler(settings.partitionMaxBytes());
         this.partitions = new FetcherPartitions(connector.leaderId(), connector, throttle::holdsBack, session);
-        this.results = new FetchResults(connector, settings, throttle, clock, this::fetchNextOrRetry, this::onSynced);
+        this.results =
+                new FetchResults(connector, settings, throttle, memory, clock, this::fetchNextOrRetry, this::onSynced);
     }
 
     /** The partition follows this leader, or has a new leader epoch. Any thread. */
@@ -175,7 +185,7 @@ final class ReplicaFetcher {
     private void fetchNext() {
         assert loop.inEventLoop();
         partitions.logChanges();
-        if (closed || fetching || results.awaitsSyncs()) {
+        if (closed || fetching || results.holdsBack()) {
             return;
         }
         long nowMs = clock.monotonicMs();

@@ -1,6 +1,7 @@
 package io.highwater.broker.replicas.fetcher;
 
 import io.highwater.broker.config.LiveConfig;
+import io.highwater.broker.limits.memory.MemoryPool;
 import io.highwater.broker.limits.quota.ReplicationThrottle;
 import io.highwater.broker.metrics.FetcherMetrics.Fetcher;
 import io.highwater.broker.partition.Partition;
@@ -41,6 +42,7 @@ public final class ReplicaFetchers implements RoleListener, AutoCloseable {
     private final LongSupplier brokerEpoch;
     private final ReplicationThrottle throttle;
     private final PeerConnector peers;
+    private final MemoryPool memory;
     private final Clock clock;
     private final NetClient client;
 
@@ -78,6 +80,7 @@ public final class ReplicaFetchers implements RoleListener, AutoCloseable {
             LongSupplier brokerEpoch,
             ReplicationThrottle throttle,
             PeerConnector peers,
+            MemoryPool memory,
             Clock clock) {
         this.vertx = (VertxInternal) vertx;
 
@@ -86,6 +89,7 @@ public final class ReplicaFetchers implements RoleListener, AutoCloseable {
         this.brokerEpoch = brokerEpoch;
         this.throttle = throttle;
         this.peers = peers;
+        this.memory = memory;
         this.clock = clock;
         this.client = vertx.createNetClient(sockets(settings));
         this.fetchersPerLeader = config.current().getInt("num.replica.fetchers");
@@ -158,7 +162,7 @@ public final class ReplicaFetchers implements RoleListener, AutoCloseable {
                 () -> image.get().finalizedFeature("metadata.version"), brokerEpoch);
         LeaderConnector connector = new LeaderConnector(
                 id.leaderId(), id.number(), context, loop, client, peers, metadata, settings, clock);
-        return new ReplicaFetcher(connector, settings, throttle, clock);
+        return new ReplicaFetcher(connector, settings, throttle, memory, clock);
     }
 
     /**

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.highwater.broker.disk.DiskWorkers.Lane;
+import io.highwater.broker.limits.memory.MemoryPool;
 import io.highwater.broker.partition.FetcherAction;
 import io.highwater.broker.peer.LeaderAnswers;
 import io.highwater.storage.log.FetchedRecords;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Fetched records that need a disk worker are copied to the heap. */
+/** Fetched records that need a disk worker wait in memory that is counted. */
 class FetchedCopiesTest extends FetchersFixture {
     private static final String MOST_OF_A_RESPONSE = "x".repeat(6 << 20);
 
@@ -45,12 +46,13 @@ class FetchedCopiesTest extends FetchersFixture {
         follow(LEADER, EPOCH);
 
         leader.answer(answer(records(0, MOST_OF_A_RESPONSE), 0));
-        await().until(() -> !partition.followerSide().copyInUse().isComplete());
+        await().until(() -> memory.usedBytes() > MOST_OF_A_RESPONSE.length());
         awaitEventLoops();
         diskWorks.countDown();
 
         leader.nextFetch();
         assertThat(partition.logEndOffset()).isOne();
+        await().until(() -> memory.usedBytes() == 0);
     }
 
     @Test
@@ -64,7 +66,24 @@ class FetchedCopiesTest extends FetchersFixture {
         assertThat(leader.nextFetch().topics())
                 .extracting(FetchRequestData.FetchTopic::topicId)
                 .containsExactly(others);
-        assertThat(partition.followerSide().copyInUse().isComplete()).isFalse();
+        assertThat(memory.usedBytes()).isPositive();
+    }
+
+    @Test
+    void recordsWithoutRoomAreFetchedAgain() throws Exception {
+        MemoryPool.Holding others = memory.open("others");
+        others.add(2 * memory.maxBytes());
+        memory.setMaxBytes(1 << 20);
+
+        leader.answer(answer(records(0, MOST_OF_A_RESPONSE), 0));
+        leader.nextFetch();
+
+        assertThat(partition.logEndOffset()).isZero();
+        others.releaseAll();
+        assertThat(memory.usedBytes()).isZero();
+        diskWorks.countDown();
+        leader.answer(answer(records(0, MOST_OF_A_RESPONSE), 0));
+        await().until(() -> partition.logEndOffset() == 1);
     }
 
     /** The fetcher keeps the last outcome of each partition. */

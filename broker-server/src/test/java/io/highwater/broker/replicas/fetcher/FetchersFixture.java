@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.LiveConfig;
+import io.highwater.broker.limits.memory.MemoryBudget;
+import io.highwater.broker.limits.memory.MemoryPool;
+import io.highwater.broker.limits.memory.Pool;
 import io.highwater.broker.limits.quota.ReplicationThrottle;
 import io.highwater.broker.limits.quota.ThrottledCopies;
 import io.highwater.broker.partition.Partition;
@@ -64,6 +67,7 @@ abstract class FetchersFixture {
     volatile long bytesPerSecond = ReplicationThrottle.UNLIMITED;
     final AtomicBoolean failsOnce = new AtomicBoolean();
     final LiveConfig config = new LiveConfig(config());
+    final MemoryPool memory = MemoryBudget.ofProcess().pool(Pool.REPLICATION);
     TestNode node;
     ScriptedLeader leader;
     ReplicaFetchers fetchers;
@@ -113,6 +117,7 @@ abstract class FetchersFixture {
                         1_000,
                         rateClock),
                 network.connector(vertx, config, this::cluster),
+                memory,
                 clock);
         node.listener = fetchers;
     }
