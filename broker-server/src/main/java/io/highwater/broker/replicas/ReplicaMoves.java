@@ -4,6 +4,7 @@ import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.disk.DiskWorkers;
 import io.highwater.broker.partition.Partition;
 import io.highwater.storage.dir.PartitionDirectory.Kind;
+import io.highwater.storage.log.LogCopy;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;

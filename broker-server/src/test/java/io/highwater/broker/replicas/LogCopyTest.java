@@ -9,6 +9,7 @@ import io.highwater.replication.EpochEnd;
 import io.highwater.replication.LeaderAnswer;
 import io.highwater.storage.compaction.CleanerSettings;
 import io.highwater.storage.compaction.CleaningPace;
+import io.highwater.storage.log.LogCopy;
 import io.highwater.storage.producer.VerificationGuards;
 import io.highwater.storage.validation.ValidationBudget;
 import java.io.IOException;

@@ -1,7 +1,6 @@
-package io.highwater.broker.replicas;
+package io.highwater.storage.log;
 
 import io.highwater.storage.dir.DurableFiles;
-import io.highwater.storage.log.SharedLog;
 import io.highwater.storage.segment.SegmentFiles;
 import io.highwater.storage.segment.SegmentLease;
 import io.highwater.storage.segment.SegmentVersion;
@@ -25,7 +24,7 @@ import java.util.stream.Stream;
  * Copies a log to another directory in two steps: first its batches, while the log is in use; then, when it is
  * closed, everything that has changed since. Waits for the disks. For one thread, but any thread may read the progress.
  */
-final class LogCopy {
+public final class LogCopy {
     private final SharedLog log;
     private final Path to;
     private final AtomicLong copiedBytes = new AtomicLong();
@@ -36,34 +35,34 @@ final class LogCopy {
     /** The end of the copied records (exclusive). */
     private volatile long copiedTo;
 
-    LogCopy(SharedLog log, Path to) {
+    public LogCopy(SharedLog log, Path to) {
         this.log = log;
         this.to = to;
     }
 
-    long copiedBytes() {
+    public long copiedBytes() {
         return copiedBytes.get();
     }
 
-    long copiedTo() {
+    public long copiedTo() {
         return copiedTo;
     }
 
     /** Says how fast a copy is made. */
-    interface Pace {
+    public interface Pace {
         /** Waits until some of the bytes may be copied, and returns how many; 0 ends the copying for good. */
         long allow(long wantedBytes);
     }
 
     /** The bytes of batches that the copy lacks now. */
-    long missingBytes() {
+    public long missingBytes() {
         return log.segmentVersions().stream()
                 .mapToLong(version -> version.sizeBytes() - copiedOf(version))
                 .sum();
     }
 
     /** Copies the batches that the copy lacks now, unless the pace ends that. */
-    void catchUp(Pace pace) throws IOException {
+    public void catchUp(Pace pace) throws IOException {
         long lastBaseOffset = log.segmentBaseOffset(log.logEndOffset());
         for (long baseOffset = -1; baseOffset < lastBaseOffset; ) {
             try (SegmentLease segment = log.leaseAbove(baseOffset)) {
@@ -99,7 +98,7 @@ final class LogCopy {
     }
 
     /** Completes the copy of the closed log, whose files the caller owns now, and flushes it. */
-    void complete() throws IOException {
+    public void complete() throws IOException {
         Set<String> wanted = names(log.directory());
         Map<String, Integer> keptBytes = new HashMap<>();
         log.segmentVersions().forEach(version -> keptBytes.put(nameOf(version), copiedOf(version)));
