@@ -31,7 +31,7 @@ final class RecordDecompressor {
 
     /** The buffers of one thread. */
     private static final class Buffers {
-        final BufferSupplier decompression = BufferSupplier.create();
+        final BufferSupplier decompression = new BlockBuffers();
         final byte[] readAhead = new byte[READ_AHEAD_BYTES];
     }
 
