@@ -126,12 +126,15 @@ final class ReplicaAssembly {
                 recovery,
                 cause -> stopRequest.byFault("no log directory can be used any more: " + cause, null));
         ConnectionLimits connections = node.network().connections();
-        connections.lend(new FileLoan(
-                connections,
-                partitions.openSegments(),
-                ProcessLimits.of(atStart).loan(),
-                task -> disk.run(task::run).toCompletionStage(),
-                Clock.SYSTEM::monotonicMs));
+        FileLoan.Terms terms = ProcessLimits.of(atStart).loan();
+        if (terms.allowLoan()) {
+            connections.lend(new FileLoan(
+                    connections,
+                    partitions.openSegments(),
+                    terms,
+                    task -> disk.run(task::run).toCompletionStage(),
+                    Clock.SYSTEM::monotonicMs));
+        }
         measurePartitions();
         steps.done("partitions", () -> closePartitions(stopRequest), partitions::abandon);
         healthWatch = createHealthWatch(fetchers, status, steps);

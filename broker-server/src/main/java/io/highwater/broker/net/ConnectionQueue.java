@@ -170,7 +170,7 @@ final class ConnectionQueue {
                 tasks.add(next::admit);
             }
             boolean before = accepting;
-            accepting = waiting.isEmpty() && !isPaused;
+            accepting = waiting.isEmpty() && (!isPaused || own.ofBrokers());
             // Repeated while the listener should not accept, because Netty accepts again after an error.
             if (!before || !accepting) {
                 tasks.add(onAccepting);
@@ -246,7 +246,7 @@ final class ConnectionQueue {
         admitWaiting();
     }
 
-    /** While paused, no listener accepts. The sockets that they have accepted are still admitted. */
+    /** While paused, only the listeners of nodes accept. The sockets that the others have accepted are still admitted. */
     void setPaused(boolean paused) {
         synchronized (this) {
             isPaused = paused;

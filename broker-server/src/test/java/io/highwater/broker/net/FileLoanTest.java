@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -33,6 +34,7 @@ class FileLoanTest {
             new NetworkFixture(NetworkFixture.SOCKETS, TestSecurity.plaintext(), true, CAPACITY);
     private final ManualClock clock = new ManualClock();
     private final OpenSegments open = new OpenSegments(OWN);
+    private final AtomicBoolean isStuck = new AtomicBoolean();
     private final List<Segment> segments = new ArrayList<>();
 
     @BeforeEach
@@ -41,7 +43,7 @@ class FileLoanTest {
                 network.connections,
                 open,
                 new FileLoan.Terms(Integer.MAX_VALUE, CAPACITY),
-                CompletableFuture::runAsync,
+                task -> isStuck.getAndSet(false) ? new CompletableFuture<>() : CompletableFuture.runAsync(task),
                 clock::monotonicMs));
         for (int i = 0; i < OWN + CAPACITY; i++) {
             Path directory = Files.createDirectory(root.resolve("topic-" + i));
@@ -75,13 +77,26 @@ class FileLoanTest {
     }
 
     @Test
-    void noListenerAcceptsUntilTheFilesAreBack() throws IOException {
+    void noListenerOfClientsAcceptsUntilTheFilesAreBack() throws IOException {
         List<Runnable> pins = segments.stream().map(Segment::pin).toList();
         ConnectionQueue.ListenerQueue other = network.connections.queue().add("OTHER", () -> {});
 
         WireClient first = served();
         await().until(() -> !other.accepting());
         pins.forEach(Runnable::run);
+
+        await().until(other::accepting);
+        first.call(2, new ApiVersionsRequestData(), 0);
+    }
+
+    @Test
+    void aWorkerThatIsStuckIsReplaced() throws IOException {
+        isStuck.set(true);
+        ConnectionQueue.ListenerQueue other = network.connections.queue().add("OTHER", () -> {});
+        WireClient first = served();
+        await().until(() -> !other.accepting());
+
+        clock.advance(FileLoan.PATIENCE_MS - 1);
 
         await().until(other::accepting);
         first.call(2, new ApiVersionsRequestData(), 0);

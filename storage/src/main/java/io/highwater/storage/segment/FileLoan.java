@@ -8,8 +8,8 @@ import java.util.function.LongSupplier;
 
 /**
  * Lends the files that connections leave free to segments, and takes them back for new connections. Closing a segment
- * may need a sync, so some files stay free. If a burst uses those up too, the listeners stop accepting until segments
- * are closed. Any thread.
+ * may need a sync, so some files stay free. If a burst uses those up too, the listeners of clients stop accepting
+ * until segments are closed. Any thread.
  */
 public final class FileLoan {
     /** If no file comes back for so long, as when a disk hangs, idle connections make room for new ones. */
@@ -17,6 +17,12 @@ public final class FileLoan {
 
     private static final long CHECK_MS = 5;
     private static final int SPARE_PART = 32;
+
+    /** After so long, the worker that closes segments may be stuck at one disk, so another takes the other disks. */
+    private static final long STUCK_MS = 1_000;
+
+    /** With fewer, the segments that are in use beyond their limit would leave the connections nothing. */
+    private static final int MIN_SHARED_FILES = 64;
 
     private final Lender connections;
     private final OpenSegments segments;
@@ -28,7 +34,11 @@ public final class FileLoan {
 
     // Guarded by this.
     private boolean isPaused;
-    private int fewestBorrowed;
+    private long shrinkAtMs;
+
+    /** Since more were borrowed than lent. */
+    private int fewestBorrowed = Integer.MAX_VALUE;
+
     private long progressAtMs;
 
     /** The connections of a node. */
@@ -39,7 +49,7 @@ public final class FileLoan {
         /** The sockets that have a file now. Takes no lock. */
         int sockets();
 
-        /** While paused, no listener accepts. */
+        /** While paused, only the listeners of nodes accept. */
         void setPaused(boolean isPaused);
 
         /** Closes some idle connections if more than so many are open. */
@@ -52,7 +62,12 @@ public final class FileLoan {
      * @param max the most files
      * @param sharedFiles the most that they may have together with connections
      */
-    public record Terms(int max, long sharedFiles) {}
+    public record Terms(int max, long sharedFiles) {
+        /** If not, segments keep to their own files. */
+        public boolean allowLoan() {
+            return max > 0 && sharedFiles >= MIN_SHARED_FILES;
+        }
+    }
 
     /** The loan begins at once. */
     public FileLoan(
@@ -82,21 +97,23 @@ public final class FileLoan {
     /** There may be more sockets now. Later checks run on the loop, which is the one that accepts. */
     public synchronized void onSockets(ScheduledExecutorService loop) {
         if (!isPaused) {
-            fewestBorrowed = Integer.MAX_VALUE;
             check(loop);
         }
     }
 
     private synchronized void check(ScheduledExecutorService loop) {
         int borrowed = segments.borrowedFiles();
-        if (borrowed > lent() && !isShrinking) {
+        long nowMs = monotonicMs.getAsLong();
+        boolean isInDebt = borrowed > lent();
+        if (isInDebt && (!isShrinking || nowMs - shrinkAtMs >= STUCK_MS)) {
             isShrinking = true;
+            shrinkAtMs = nowMs;
             var unused = workers.apply(segments::shrink).whenComplete((done, failure) -> isShrinking = false);
         }
-        if (borrowed < fewestBorrowed) {
-            fewestBorrowed = borrowed;
-            progressAtMs = monotonicMs.getAsLong();
-        } else if (monotonicMs.getAsLong() - progressAtMs >= PATIENCE_MS) {
+        if (!isInDebt || borrowed < fewestBorrowed) {
+            fewestBorrowed = isInDebt ? borrowed : Integer.MAX_VALUE;
+            progressAtMs = nowMs;
+        } else if (nowMs - progressAtMs >= PATIENCE_MS) {
             connections.keepWithin(Math.max(0, files - borrowed));
         }
         boolean wasPaused = isPaused;

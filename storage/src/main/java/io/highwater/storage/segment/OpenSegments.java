@@ -1,8 +1,11 @@
 package io.highwater.storage.segment;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +37,7 @@ public final class OpenSegments {
     private int files;
     private int mappings;
 
+    private final Set<Path> syncing = ConcurrentHashMap.newKeySet();
     private final LongAdder evictions = new LongAdder();
     private volatile IntSupplier lentFiles = () -> 0;
     private volatile long maxSmallSegments = Long.MAX_VALUE;
@@ -112,15 +116,28 @@ public final class OpenSegments {
         all().forEach(SegmentHandles::syncAndCloseIfUnused);
     }
 
-    /** Closes segments until the limits hold, first those that need no sync. May wait for any disk. */
+    /**
+     * Closes segments until the limits hold, first those that need no sync. May wait for any disk, but not for one that
+     * another call waits for.
+     */
     void shrink() {
         List<SegmentHandles> all = all();
         for (int i = 0; i < 2 * all.size() && !hasRoomFor(0); i++) {
-            if (i < all.size()
-                    ? all.get(i).closeIfUnused()
-                    : all.get(i - all.size()).syncAndCloseIfUnused()) {
+            if (i < all.size() ? all.get(i).closeIfUnused() : syncAloneAndClose(all.get(i - all.size()))) {
                 evictions.increment();
             }
+        }
+    }
+
+    private boolean syncAloneAndClose(SegmentHandles segment) {
+        Path logDirectory = segment.logDirectory();
+        if (!syncing.add(logDirectory)) {
+            return false;
+        }
+        try {
+            return segment.syncAndCloseIfUnused();
+        } finally {
+            syncing.remove(logDirectory);
         }
     }
 

@@ -206,7 +206,7 @@ final class SegmentHandles {
         return logDirectory().equals(other.logDirectory());
     }
 
-    private Path logDirectory() {
+    Path logDirectory() {
         return logFile.path().resolve("../..").normalize();
     }
 
