@@ -21,6 +21,9 @@ public final class LimitWatch {
     /** At the limit, expired state is removed so often. Each round visits all state. */
     private static final long RELIEF_INTERVAL_MS = 5_000;
 
+    /** A relief looks at all state, so with more state it comes more rarely. */
+    private static final long SCANNED_BYTES_PER_MS = 10_000;
+
     private final StateLimit limit;
     private final Supplier<StateCounts> census;
     private final LongPredicate isHeapFull;
@@ -38,7 +41,8 @@ public final class LimitWatch {
     /** Whether to remove expired state now. Its regular rounds can be an hour apart. */
     public boolean takeRelief(long nowMs) {
         boolean isDue = nowMs >= nextReliefMs && !limit.fullKinds().isEmpty();
-        nextReliefMs = isDue ? nowMs + RELIEF_INTERVAL_MS : nextReliefMs;
+        nextReliefMs =
+                isDue ? nowMs + Math.max(RELIEF_INTERVAL_MS, limit.usedBytes() / SCANNED_BYTES_PER_MS) : nextReliefMs;
         return isDue;
     }
 

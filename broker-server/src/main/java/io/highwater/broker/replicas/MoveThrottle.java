@@ -22,10 +22,6 @@ final class MoveThrottle {
         this.config = config;
     }
 
-    boolean isLimited() {
-        return bytesPerSecond() != Long.MAX_VALUE;
-    }
-
     /** Waits until some of the bytes may be copied, and returns how many; 0 as soon as {@code stop} is true. */
     long await(long wantedBytes, BooleanSupplier stop) {
         while (!stop.getAsBoolean()) {

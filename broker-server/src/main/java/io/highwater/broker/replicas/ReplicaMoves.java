@@ -241,13 +241,15 @@ final class ReplicaMoves {
     private void copyFull(Move move) throws IOException {
         BooleanSupplier stop = () -> isOver(move) || move.partition().isGone();
         // The rest is copied at full speed, so it must be no more than the throttle allows in a second.
-        int rounds = 0;
+        int rounds = 0; // at the present rate
+        long restBytes;
         do {
-            rounds = throttle.isLimited() ? 0 : rounds + 1;
+            long before = throttle.bytesPerSecond();
             move.copy().catchUp(bytes -> throttle.await(bytes, stop));
-        } while (!stop.getAsBoolean()
-                && (rounds < MAX_ROUNDS || throttle.isLimited())
-                && move.copy().missingBytes() > Math.min(MAX_REST_BYTES, throttle.bytesPerSecond()));
+            long rate = throttle.bytesPerSecond();
+            rounds = rate == before ? rounds + 1 : 0;
+            restBytes = rounds < MAX_ROUNDS ? Math.min(MAX_REST_BYTES, rate) : rate;
+        } while (!stop.getAsBoolean() && move.copy().missingBytes() > restBytes);
         if (isOver(move)) {
             discard(move);
         } else if (move.partition().role().leading()) {

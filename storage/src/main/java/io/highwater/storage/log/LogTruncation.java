@@ -233,6 +233,7 @@ final class LogTruncation {
         Segment empty = state.files.create(baseOffset, state.settings, nowMs);
         state.segments.replace(List.of(old), List.of(empty));
         state.files.delete(List.of(), renamed, state.settings);
+        old.limitReadersTo(state.settings.retention().fileDeleteDelayMs());
         old.close();
         return empty;
     }

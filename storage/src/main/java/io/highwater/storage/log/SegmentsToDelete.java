@@ -173,7 +173,10 @@ final class SegmentsToDelete {
     /** Closes them without deleting: either the whole directory is deleted, or the next start cleans up. */
     void close() {
         for (Removal next = removals.poll(); next != null; next = removals.poll()) {
-            next.segments.forEach(Segment::close);
+            for (Segment segment : next.segments) {
+                segment.limitReadersTo(state.settings.retention().fileDeleteDelayMs());
+                segment.close();
+            }
         }
     }
 }

@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * partitions is fetched. Those of other directories go on, because its disk may hang. Used on the fetcher's event loop.
  */
 final class WaitingCopies {
+    /** What waits for a hung disk may fill the pool. So much can still wait for each other disk. */
+    private static final int USUAL_BYTES = 2 << 20;
+
     private final MemoryPool pool;
     private final long maxBytes;
     private final Executor loop;
@@ -46,7 +49,7 @@ final class WaitingCopies {
         int frameBytes = response.bytesWorthKeeping(records.bytes().remaining());
         int sizeBytes = Math.max(frameBytes, records.bytes().remaining());
         MemoryPool.Holding holding = pool.open(disk);
-        if (!pool.isFull()) {
+        if (!pool.isFull() || (sizeBytes <= USUAL_BYTES && bytes.getOrDefault(disk, 0L) == 0)) {
             holding.add(sizeBytes);
         } else if (!holding.tryTake(sizeBytes)) {
             return null;
