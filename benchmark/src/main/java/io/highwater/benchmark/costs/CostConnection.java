@@ -21,6 +21,7 @@ import org.apache.kafka.common.utils.Utils;
 /** Sends requests as they are given. A client would take more time than the broker, and send other requests too. */
 final class CostConnection implements AutoCloseable {
     /** A request that can be sent again and again. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
     record Request(RequestHeader header, byte[] bytes) {
         /** In the newest stable version. */
         static Request of(ApiMessage body) {
