@@ -86,6 +86,20 @@ class FetchedCopiesTest extends FetchersFixture {
         await().until(() -> partition.logEndOffset() == 1);
     }
 
+    @Test
+    void recordsOfTheUsualSizeWaitAlthoughAnotherDiskFillsThePool() throws Exception {
+        followWithAnotherTopic(node.create("others", 1).id());
+        follow(LEADER, EPOCH);
+        memory.setMaxBytes(32 << 20);
+        memory.open("a hung disk").add(2 * memory.maxBytes());
+
+        leader.answer(answer(records(0, "x".repeat(3 << 19)), 0));
+        leader.nextFetch();
+        diskWorks.countDown();
+
+        await().until(() -> partition.logEndOffset() == 1);
+    }
+
     /** The fetcher keeps the last outcome of each partition. */
     @Test
     void anOutcomeKeepsNoRecords() throws Exception {
