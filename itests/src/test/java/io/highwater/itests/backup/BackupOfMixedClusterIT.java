@@ -47,7 +47,7 @@ class BackupOfMixedClusterIT {
                 for (NodeProcess asked : cluster.nodes()) {
                     assertThat(BackupCommands.errorOf(BackupCommands.tryBackup(asked.address())))
                             .containsIgnoringCase("broker 2")
-                            .contains("Kafka", "older");
+                            .contains("runs Kafka");
                 }
 
                 shop.awaitCommitAndCompaction();
