@@ -13,8 +13,16 @@ public final class ProcessLimits {
         int configured = config.getInt("highwater.log.max.open.segments");
         return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
                         && system.getMaxFileDescriptorCount() > 0
-                ? new OpenSegmentLimit(
-                        configured, system.getMaxFileDescriptorCount(), system::getOpenFileDescriptorCount)
+                ? new OpenSegmentLimit(configured, system.getMaxFileDescriptorCount(), () -> openFiles(system))
                 : new OpenSegmentLimit(configured, Long.MAX_VALUE, () -> 0);
+    }
+
+    /** Without {@code /proc}, as in a chroot, all files count as open, so segments borrow none. */
+    private static long openFiles(UnixOperatingSystemMXBean system) {
+        try {
+            return system.getOpenFileDescriptorCount();
+        } catch (InternalError e) {
+            return system.getMaxFileDescriptorCount();
+        }
     }
 }
