@@ -55,12 +55,9 @@ class DiskWorkersTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
     void workForWhichTheSystemRefusesAThreadFailsAndNeverRuns(int coreThreads) {
-        ThreadPoolExecutor refusing = new ThreadPoolExecutor(
-                coreThreads, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), work -> new Thread(work) {
-                    @Override
-                    public synchronized void start() {
-                        throw new OutOfMemoryError("unable to create native thread");
-                    }
+        ThreadPoolExecutor refusing =
+                new ThreadPoolExecutor(coreThreads, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), work -> {
+                    throw new OutOfMemoryError("unable to create native thread");
                 });
         AtomicReference<Future<Boolean>> result = new AtomicReference<>();
 
