@@ -43,6 +43,9 @@ class DemoScriptTest {
     void install() throws IOException {
         installation = Installation.in(home);
         Script.executable(home.resolve("echo/bin/java"), JAVA);
+        Files.writeString(
+                home.resolve("echo/release"),
+                "JAVA_VERSION=\"" + Runtime.version().feature() + "\"\n");
         Files.createFile(home.resolve("echo/pids"));
     }
 
