@@ -1,5 +1,13 @@
 // Questions to the broker's HTTP API, and the types of its answers. Those follow the Java records that are named here.
 
+/** The broker gives up after 30 s. That it is frozen, the stream notices much sooner. */
+const TIMEOUT_MS = 35_000;
+
+/**
+ * Coverage, which each answer has.
+ * @typedef {{complete: boolean, wallMs: number, gaps: string[]}} Coverage
+ */
+
 /**
  * ShownRecord and SearchReport, as they are with as=shown.
  * @typedef {{text: string, bytes: number, cut: boolean, binary: boolean, note: string, base64: string} | null} Part
@@ -58,19 +66,21 @@
  * One whole answer of the API; fails with the broker's own sentence.
  * @template {string} P
  * @param {P} path
- * @param {RequestInit} options
+ * @param {RequestInit & {timeoutMs?: number}} options
  * @returns {Promise<Answer<P>>}
  */
-export async function ask(path, options = {}) {
-  const response = await fetch(path, { cache: 'no-store', ...options }).catch(() => {
-    throw new Error('the broker does not answer');
-  });
+export async function ask(path, { timeoutMs = TIMEOUT_MS, signal, ...options } = {}) {
+  const timeout = AbortSignal.timeout(timeoutMs);
+  /** @param {string} otherwise */
+  const fail = (otherwise) => {
+    throw new Error(timeout.aborted ? `the broker has not answered in ${timeoutMs / 1000} s` : otherwise);
+  };
+  const response = await fetch(path, { cache: 'no-store', ...options, signal: signal ? AbortSignal.any([signal, timeout]) : timeout })
+    .catch(() => fail('the broker does not answer'));
   if (!response.ok) {
     /** @type {{error?: string}} */
     const refusal = await response.json().catch(() => ({}));
     throw new Error(refusal.error ?? `The broker answered ${response.status}`);
   }
-  return response.json().catch(() => {
-    throw new Error('the answer was cut off');
-  });
+  return response.json().catch(() => fail('the answer was cut off'));
 }
