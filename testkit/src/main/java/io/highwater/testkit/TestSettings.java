@@ -1,6 +1,7 @@
 package io.highwater.testkit;
 
 import io.highwater.broker.api.groups.HeartbeatPace;
+import io.highwater.broker.config.ReplicationDefaults;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,7 +12,6 @@ import java.util.stream.Collectors;
  * brokers.
  */
 final class TestSettings {
-    private static final int MOST_REPLICAS = 3;
     private static final String FIRST_ELECTION_MS = "50";
     private static final String ELECTION_MS = "200";
     private static final String SHARE_HEARTBEAT_MS = "200";
@@ -24,16 +24,11 @@ final class TestSettings {
      * @param given overrides the defaults
      */
     static Map<String, String> common(int brokers, Map<String, String> given) {
-        Map<String, String> settings = new HashMap<>();
-        String replicas = Integer.toString(Math.min(MOST_REPLICAS, brokers));
-        String minInSync = brokers == 1 ? "1" : "2";
+        Map<String, String> settings = new HashMap<>(ReplicationDefaults.of(brokers));
+        // It would also apply to a test's topics with two replicas, which could then not lose one.
+        settings.remove("min.insync.replicas");
         settings.put("process.roles", "broker,controller");
         settings.put("controller.listener.names", TestListeners.CONTROLLER);
-        settings.put("offsets.topic.replication.factor", replicas);
-        settings.put("transaction.state.log.replication.factor", replicas);
-        settings.put("transaction.state.log.min.isr", minInSync);
-        settings.put("share.coordinator.state.topic.replication.factor", replicas);
-        settings.put("share.coordinator.state.topic.min.isr", minInSync);
         // A share consumer gets its partitions with a later heartbeat than its first.
         settings.put("group.share.min.heartbeat.interval.ms", SHARE_HEARTBEAT_MS);
         settings.put(

@@ -32,6 +32,20 @@ class HighwaterTestClusterTest {
     }
 
     @Test
+    void aTopicThatAClientCreatesSurvivesItsLeader() {
+        try (HighwaterTestCluster cluster =
+                HighwaterTestCluster.builder().brokers(3).start()) {
+            TestClients.write(cluster, "orders", "a");
+            cluster.await("orders", 0, PartitionCondition.inSyncReplicas(1, 2, 3));
+
+            cluster.leaderOf("orders", 0).kill();
+            TestClients.write(cluster, "orders", "b");
+
+            assertThat(TestClients.read(cluster, "orders", 2)).containsExactly("a", "b");
+        }
+    }
+
+    @Test
     void aMeterRegistryHasTheMetersOfEachRunningBroker() {
         SimpleMeterRegistry registry = new SimpleMeterRegistry();
         try (HighwaterTestCluster cluster = HighwaterTestCluster.builder()

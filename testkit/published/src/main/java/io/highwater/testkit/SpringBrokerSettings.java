@@ -86,6 +86,7 @@ final class SpringBrokerSettings {
 
     /** There Kafka always takes free ports, so tests pass although the ports that they name are in use. */
     private void asWithKRaft(boolean portsAreBusy) {
+        setDefault("default.replication.factor", 1);
         setDefault("offsets.topic.replication.factor", spring.count());
         int[] ports = spring.ports();
         String listeners = settings.get(LISTENERS);

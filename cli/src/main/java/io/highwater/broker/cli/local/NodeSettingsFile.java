@@ -1,5 +1,6 @@
 package io.highwater.broker.cli.local;
 
+import io.highwater.broker.config.ReplicationDefaults;
 import io.highwater.broker.config.SettingsFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -11,8 +12,6 @@ import java.util.stream.Collectors;
 
 /** Writes the first server.properties of a node. */
 final class NodeSettingsFile {
-    private static final int MAX_REPLICAS = 3;
-
     private NodeSettingsFile() {}
 
     /** The further lines come last, and so win. */
@@ -40,7 +39,9 @@ final class NodeSettingsFile {
     }
 
     private static String usual(ClusterFolder folder, int id) {
-        int replicas = Math.min(folder.nodes(), MAX_REPLICAS);
+        String replication = ReplicationDefaults.of(folder.nodes()).entrySet().stream()
+                .map(setting -> setting.getKey() + "=" + setting.getValue())
+                .collect(Collectors.joining("\n"));
         String voters = folder.ids().stream()
                 .map(voter -> voter + "@" + folder.controllerAddress(voter))
                 .collect(Collectors.joining(","));
@@ -56,15 +57,9 @@ final class NodeSettingsFile {
             inter.broker.listener.name=%4$s
             log.dirs=data
             group.initial.rebalance.delay.ms=0
-            default.replication.factor=%7$s
-            min.insync.replicas=%8$s
-            offsets.topic.replication.factor=%7$s
-            transaction.state.log.replication.factor=%7$s
-            transaction.state.log.min.isr=%8$s
-            share.coordinator.state.topic.replication.factor=%7$s
-            share.coordinator.state.topic.min.isr=%8$s
-            highwater.cluster.id=%9$s
-            highwater.http.port=%10$s
+            %7$s
+            highwater.cluster.id=%8$s
+            highwater.http.port=%9$s
             """.formatted(
                         id,
                         folder.nodes(),
@@ -72,8 +67,7 @@ final class NodeSettingsFile {
                         folder.isSecure() ? "SSL" : "PLAINTEXT",
                         folder.address(id),
                         folder.controllerAddress(id),
-                        replicas,
-                        replicas / 2 + 1,
+                        replication,
                         folder.clusterId(),
                         folder.httpPort(id));
     }
