@@ -26,6 +26,8 @@ final class ProduceCommand extends RecordsCommand {
     private final Option<Boolean> tombstones =
             flag("--tombstone", "send an empty value as null").alias("-Z");
     private final Option<Boolean> whole = flag("--whole", "send all bytes of the input as one record");
+    private final Option<Boolean> repartition =
+            flag("--repartition", "with --json: ignore the partitions of the lines");
 
     ProduceCommand() {
         super(
@@ -43,6 +45,7 @@ final class ProduceCommand extends RecordsCommand {
     void check() throws WrongUsageException {
         super.check();
         exclude(whole, json, keys, separator);
+        refuseIf(repartition.isGiven() && !json.isGiven(), "--repartition needs --json");
         refuseIf(
                 named.isGiven() && operands.size() > 1 && !whole.isGiven(),
                 "add --whole to send the file as one record, as kcat does, or leave out -t for one from each line");
@@ -62,6 +65,7 @@ final class ProduceCommand extends RecordsCommand {
     String details() {
         return """
             With --json: {"key":"k","value":{"base64":"AAE="},"headers":[{"key":"h","value":null}]}
+            A line can also have a timestamp and a partition. Its topic and offset only say where the record was.
             """;
     }
 
@@ -71,8 +75,13 @@ final class ProduceCommand extends RecordsCommand {
         // Unlike a channel, this stream also reads named pipes, and refuses a folder at once.
         try (InputStream opened = file == null ? null : new FileInputStream(file)) {
             UnaryOperator<LineRecord> completed = line -> line.with(key.value(), header.values(), tombstones.isGiven());
-            return new LineProducer(topic(ProducerConfig.configNames(), true), format(), completed, shell)
-                    .run(opened == null ? shell.in() : opened, file == null || !file.isFile(), whole.isGiven());
+            return new LineProducer(
+                            topic(ProducerConfig.configNames(), true),
+                            repartition.isGiven(),
+                            format(),
+                            completed,
+                            shell)
+                    .run(opened == null ? shell.in() : opened, file, whole.isGiven());
         } catch (IOException e) {
             throw new StartRefusedException(Phrases.printable("cannot read the file " + Reason.of(e)), e);
         }

@@ -28,6 +28,8 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
@@ -39,6 +41,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.apache.kafka.common.utils.Utils;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -142,6 +145,12 @@ class ProduceConsumeIT {
         {"value":"\\ud800"}                   | surrogate
         {"value":"a","headers":{"a":"b"}}     | must be a list
         {"value":"a","timestamp":"yesterday"} | milliseconds
+        {"value":"a","partition":"x"}         | partition must be a number
+        {"value":"a","partition":-1}          | partition must be a number
+        {"value":"a","partition":4294967296}  | partition must be a number
+        {"value":"a","partition":1}           | has no partition 1
+        {"value":"a","offset":"x"}            | offset must be a number
+        {"value":"a","topic":1}               | topic must be a string
         """)
     void aBadLineIsNamedAndEndsTheInput(String line, String cause) {
         CommandRun run = run("produce TOPIC --json", "{\"value\":\"1\"}\r\n\r\n" + line + "\n{\"value\":\"4\"}");
@@ -152,12 +161,125 @@ class ProduceConsumeIT {
 
     @ParameterizedTest
     @Tag("portable")
-    @CsvSource({"200000, too large", "2000000, too large", "8000000, no line end"})
+    @CsvSource({"200000, too large", "2000000, too large", "8000000, max.request.size"})
     void aLongLineIsNamedWithTheTrueCount(int length, String cause) {
         CommandRun run = run("produce TOPIC", "a\nb\n" + "c".repeat(length) + "\nd\n");
 
         assertFails(run, "line 3: ", cause, "2 records were written.");
         assertThat(stored(topic)).hasSize(2);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        1 | "value":"v"                                     | without a key
+        6 | "value":"v"                                     | without a key
+        1 | "key":"k","value":"v","timestamp":9000000000000 | so far from now
+        6 | "key":"k","value":"v","timestamp":1000000000000 | so far from now
+        6 | "key":"k","value":"LARGE"                       | too large
+        """)
+    void theFirstRefusedLineIsNamedAndExactlyTheEarlierOnesAreWritten(int partitions, String fields, String cause) {
+        for (List<Integer> bad : List.of(List.of(1), List.of(150, 151, 900), List.of(2_000))) {
+            String name = topic + "-" + bad.get(0);
+            cluster.createTopic(
+                    name,
+                    partitions,
+                    1,
+                    Map.of(
+                            "cleanup.policy",
+                            "compact",
+                            "max.message.bytes",
+                            "100000",
+                            "message.timestamp.before.max.ms",
+                            "86400000"));
+            String input = IntStream.rangeClosed(1, 2_000)
+                    .mapToObj(line -> bad.contains(line)
+                            ? "{" + fields.replace("LARGE", "v".repeat(100_000)) + "}"
+                            : "{\"key\":\"%04d\",\"value\":\"%04d\"}".formatted(line, line))
+                    .collect(Collectors.joining("\n"));
+
+            CommandRun run = run("produce " + name + " --json", input);
+
+            assertFails(run, "line " + bad.get(0) + ": ", cause, "Not written: lines from " + bad.get(0) + " on.");
+            assertThat(consume("-" + bad.get(0)).lines().map(Integer::valueOf).sorted())
+                    .isEqualTo(IntStream.range(1, bad.get(0)).boxed().toList());
+        }
+    }
+
+    /** The keys are where Java's producer puts them in six partitions, or are shifted from there. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        TOPIC-from | 6 | 0 |               | true  |
+        TOPIC-from | 6 | 1 |               | true  | partitions are kept, but
+        TOPIC-to   | 6 | 1 |               | true  | partitions are kept, but
+        TOPIC-from | 6 | 1 | --repartition | false |
+        TOPIC-from | 4 | 0 |               | false | partitions are not kept
+        TOPIC-from | 9 | 0 |               | false | partitions are not kept
+        elsewhere  | 6 | 0 |               | true  |
+        elsewhere  | 9 | 0 |               | true  | partitions are kept, but
+        elsewhere  | 3 | 0 |               | false | has no partition
+        """)
+    void aCopyKeepsItsPartitionOrSaysWhyNot(
+            String source, int partitions, int shift, String option, boolean isKept, String note) {
+        cluster.createTopic(topic + "-from", 6);
+        cluster.createTopic(topic + "-to", partitions);
+        StringBuilder input = new StringBuilder();
+        List<String> expected = new ArrayList<>();
+        for (int key = 0; key < 30; key++) {
+            int hash = Utils.toPositive(Utils.murmur2(("" + key).getBytes(UTF_8)));
+            int partition = (hash % 6 + shift) % 6;
+            input.append("{\"topic\":\"%s\",\"partition\":%d,\"offset\":0,\"key\":\"%d\",\"value\":null}\n"
+                    .formatted(source.replace("TOPIC", topic), partition, key));
+            expected.add((isKept ? partition : hash % partitions) + " " + key);
+        }
+
+        CommandRun run = run("produce TOPIC-to --json" + (option == null ? "" : " " + option), input.toString());
+
+        assertThat(run.exitCode()).isZero();
+        assertThat(run.err()).matches(note == null ? "" : ".*" + note + ".*\\R");
+        assertThat(places("-to")).containsExactlyInAnyOrderElementsOf(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        "partition":2              |               | 2 |
+        "partition":2              | --partition 1 | 1 | partition is not kept
+        "partition":2,"topic":"x"  |               | 2 | topic is ignored
+        "partition":2,"timestamp":-1 |             | 2 | gets the present time
+        """)
+    void aFieldIsObeyedOrNamed(String fields, String option, int partition, String note) {
+        cluster.createTopic(topic + "-to", 3);
+
+        CommandRun run = run(
+                "produce TOPIC-to --json" + (option == null ? "" : " " + option), "{\"value\":\"v\"," + fields + "}\n");
+
+        assertThat(run.err()).matches(note == null ? "" : ".*" + note + ".*\\R");
+        assertThat(consume("-to --partition " + partition)).isEqualTo("v\n");
+    }
+
+    @Test
+    void aDeadLetterReturnsToItsPartitionUnlessItIsEmpty() {
+        cluster.createTopic(topic + "-jobs", 6);
+        cluster.createTopic("dlq." + topic, 1);
+        String letter = """
+            {"topic":"dlq.jobs","partition":0,"offset":0,"key":%s,"value":null,"headers":[\
+            {"key":"__dlq.errors.topic","value":"%s-jobs"},{"key":"__dlq.errors.partition","value":"4"},\
+            {"key":"__dlq.errors.offset","value":"7"}]}
+            """;
+        String input = letter.formatted("\"1\"", topic) + letter.formatted("null", topic);
+
+        CommandRun run = run("produce TOPIC-jobs --json --key 2", input);
+
+        assertThat(run.exitCode()).isOne();
+        assertThat(run.err()).contains("not its headers", "line 2: it is a dead letter", "--partition 4 --offset 7");
+        assertThat(places("-jobs")).containsExactly("4 1");
+        assertThat(run("produce dlq.TOPIC --json", input)).isEqualTo(new CommandRun(0, "", ""));
+    }
+
+    @Test
+    void anErrorNamesItsFile(@TempDir Path directory) throws IOException {
+        file = Files.write(directory.resolve("latin.txt"), new byte[] {'a', '\n', -4, '\n'});
+
+        assertFails(run("produce TOPIC FILE", ""), "latin.txt, line 2: it is in another encoding");
     }
 
     @Test
@@ -671,6 +793,14 @@ class ProduceConsumeIT {
     private static void assertFails(CommandRun run, String... causes) {
         assertThat(run.err()).contains(causes).hasLineCount(1);
         assertThat(run.exitCode()).isOne();
+    }
+
+    /** The partition and the key of each record. */
+    private List<String> places(String suffix) {
+        return consume(suffix + " --json")
+                .lines()
+                .map(line -> line.replaceFirst(".*\"partition\":(\\d+).*?\"key\":\"(\\d+)\".*", "$1 $2"))
+                .toList();
     }
 
     private String consume(String options) {

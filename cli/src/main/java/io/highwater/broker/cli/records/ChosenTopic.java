@@ -6,15 +6,19 @@ import io.highwater.broker.cli.client.ClusterConnection;
 import io.highwater.coordination.history.Phrases;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.CommitFailedException;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.errors.GroupAuthorizationException;
+import org.apache.kafka.common.errors.InterruptException;
+import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
@@ -50,6 +54,24 @@ public record ChosenTopic(
     TopicDescription describe(Admin admin) {
         var options = new DescribeTopicsOptions().timeoutMs(DESCRIBE_MS);
         return orNull(admin.describeTopics(List.of(name), options).allTopicNames(), name);
+    }
+
+    /** The number of partitions of another topic, or 0 if the cluster has none of that name, or hides it. */
+    int partitionsOf(String other) {
+        try (Admin admin = cluster.admin()) {
+            return admin.describeTopics(List.of(other)).allTopicNames().get().values().stream()
+                    .mapToInt(found -> found.partitions().size())
+                    .sum();
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof UnknownTopicOrPartitionException
+                    || e.getCause() instanceof InvalidTopicException
+                    || e.getCause() instanceof TopicAuthorizationException) {
+                return 0;
+            }
+            throw new KafkaException("the cluster does not say how many partitions its topic has: " + Reason.of(e), e);
+        } catch (InterruptedException e) {
+            throw new InterruptException(e);
+        }
     }
 
     static <K, T> @Nullable T orNull(KafkaFuture<Map<K, T>> answers, K key) {

@@ -97,7 +97,7 @@ final class JsonLines {
         } catch (JsonProcessingException e) {
             throw new IOException(
                     "it is not one JSON object on one line: "
-                            + e.getOriginalMessage().split(" \\((start marker|of type|for )", 2)[0]
+                            + Phrases.cut(e.getOriginalMessage().split(" \\((start marker|of type|for )", 2)[0])
                             + (DOCUMENT.matcher(text).matches() ? "; with --whole instead, all is one value" : ""),
                     e);
         }
@@ -120,8 +120,12 @@ final class JsonLines {
                 bytes(line.path("key"), "the key"),
                 bytes(line.path("value"), "the value"),
                 headers(line.path("headers")),
-                timestamp(line.path("timestamp")),
-                line.has("offset"),
+                number(
+                        line.path("timestamp"),
+                        ConsumerRecord.NO_TIMESTAMP,
+                        Long.MAX_VALUE,
+                        "the timestamp must be a number of milliseconds since 1970"),
+                origin(line),
                 line.hasNonNull("transaction")
                         && !line.get("transaction").asText().equals("COMMITTED"));
     }
@@ -182,16 +186,30 @@ final class JsonLines {
         return headers;
     }
 
-    private static @Nullable Long timestamp(JsonNode time) throws IOException {
-        if (isAbsent(time)) {
+    private static Origin origin(JsonNode line) throws IOException {
+        JsonNode topic = line.path("topic");
+        if (!isAbsent(topic) && !topic.isTextual()) {
+            throw new IOException("the topic must be a string");
+        }
+        Long partition =
+                number(line.path("partition"), 0, Integer.MAX_VALUE, "the partition must be a number from 0 on");
+        return new Origin(
+                topic.textValue(),
+                partition == null ? null : Integer.valueOf(partition.intValue()),
+                number(line.path("offset"), 0, Long.MAX_VALUE, "the offset must be a number from 0 on"));
+    }
+
+    private static @Nullable Long number(JsonNode node, long min, long max, String rule) throws IOException {
+        if (isAbsent(node)) {
             return null;
         }
-        if (!time.canConvertToExactIntegral()
-                || !time.canConvertToLong()
-                || time.longValue() < ConsumerRecord.NO_TIMESTAMP) {
-            throw new IOException("the timestamp must be a number of milliseconds since 1970");
+        if (!node.canConvertToExactIntegral()
+                || !node.canConvertToLong()
+                || node.longValue() < min
+                || node.longValue() > max) {
+            throw new IOException(rule);
         }
-        return time.longValue() == ConsumerRecord.NO_TIMESTAMP ? null : time.longValue();
+        return node.longValue();
     }
 
     private static boolean isAbsent(JsonNode node) {

@@ -2,12 +2,16 @@ package io.highwater.broker.cli.records;
 
 import io.highwater.broker.boot.Reason;
 import io.highwater.broker.boot.StartRefusedException;
+import io.highwater.broker.cli.records.Deliveries.Failure;
 import io.highwater.broker.config.Utf8Lines;
 import io.highwater.broker.thread.Threads;
 import io.highwater.coordination.history.Phrases;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Path;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -20,6 +24,8 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.PartitionInfo;
+import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.InvalidTimestampException;
 import org.apache.kafka.common.errors.NotEnoughReplicasException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
@@ -44,7 +50,11 @@ public final class LineProducer {
     /** A record has the time of so many calls, which lets it outlast a failover. */
     private static final int CALLS_PER_DELIVERY = 3;
 
+    /** If the broker accepts so many timestamps against expectation, its clock or its rule is another one. */
+    private static final int MAX_SUSPECT_TIMESTAMPS = 100;
+
     private final ChosenTopic topic;
+    private final boolean repartitions;
     private final LineFormat format;
     private final UnaryOperator<LineRecord> options;
     private final Shell shell;
@@ -55,16 +65,28 @@ public final class LineProducer {
     private volatile boolean isInterrupted;
     private volatile boolean hasTimedOut;
 
-    // These two belong to the reading thread.
+    // These belong to the reading thread.
     private final Set<String> noted = new HashSet<>();
     private @Nullable TimestampRule timestamps;
+    private long largestBytes;
+    private boolean hasSentKeyless;
+    private int suspectTimestamps;
 
     /** If so, a refused record may have been written by an earlier attempt. */
     private final boolean retries;
 
-    /** @param options adds to each record what the command line says of it */
-    public LineProducer(ChosenTopic topic, LineFormat format, UnaryOperator<LineRecord> options, Shell shell) {
+    /**
+     * @param repartitions whether to ignore the partitions that lines name
+     * @param options adds to each record what the command line says of it
+     */
+    public LineProducer(
+            ChosenTopic topic,
+            boolean repartitions,
+            LineFormat format,
+            UnaryOperator<LineRecord> options,
+            Shell shell) {
         this.topic = topic;
+        this.repartitions = repartitions;
         this.format = format;
         this.options = options;
         this.shell = shell;
@@ -74,16 +96,19 @@ public final class LineProducer {
     /**
      * Returns the exit code, when each record that was sent has its answer.
      *
-     * @param hasWriter false for a regular file
+     * @param file that the stream reads; null for standard input
      * @param isWhole whether all its bytes are one value
      */
-    public int run(InputStream in, boolean hasWriter, boolean isWhole) throws InterruptedException {
-        WatchedInput input = new WatchedInput(in, hasWriter, isWhole);
+    public int run(InputStream in, @Nullable File file, boolean isWhole) throws InterruptedException {
+        WatchedInput input = new WatchedInput(in, file == null || !file.isFile(), isWhole);
         boolean isTyped = in.equals(shell.in()) && shell.readsFromTerminal();
         Map<String, Object> settings = settings();
         try (Progress progress = new Progress(shell.err(), shell.notesToTerminal() && !isTyped);
                 var producer = new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
-            var unused = topic.among(producer.partitionsFor(topic.name()));
+            List<PartitionInfo> partitions = producer.partitionsFor(topic.name());
+            var unused = topic.among(partitions);
+            var placement = new Placement(
+                    topic.name(), partitions.size(), topic.partition(), repartitions, topic::partitionsOf);
             long maxBytes = Long.parseLong(String.valueOf(settings.get(ProducerConfig.MAX_REQUEST_SIZE_CONFIG))
                     .strip());
             shell.onSignal().accept(() -> {
@@ -97,7 +122,7 @@ public final class LineProducer {
                                 ? "all that you type is one record; Ctrl-D ends it"
                                 : "each line that you type is a record; Ctrl-C ends");
             }
-            Threads.create("highwater-input", () -> sendAll(input, maxBytes, producer))
+            Threads.create("highwater-input", () -> sendAll(input, maxBytes, placement, producer))
                     .start();
             while (!end.await(Progress.INTERVAL_MS, TimeUnit.MILLISECONDS)) {
                 deliveries.show(progress);
@@ -111,7 +136,7 @@ public final class LineProducer {
         } catch (KafkaException e) {
             throw topic.failure(e, "Write");
         }
-        return report();
+        return report(file, isWhole);
     }
 
     private Map<String, Object> settings() {
@@ -128,13 +153,13 @@ public final class LineProducer {
         return settings;
     }
 
-    private void sendAll(WatchedInput input, long maxBytes, KafkaProducer<byte[], byte[]> producer) {
+    private void sendAll(
+            WatchedInput input, long maxBytes, Placement placement, KafkaProducer<byte[], byte[]> producer) {
         long number = 1;
-        long largestBytes = 0;
         try {
             if (input.isWhole) { // one byte beyond the limit lets the producer refuse it
                 byte[] value = input.readNBytes((int) Math.min(maxBytes + 1, Integer.MAX_VALUE));
-                send(1, options.apply(LineRecord.of("", value)), producer);
+                send(1, options.apply(LineRecord.of("", value)), topic.partition(), producer);
                 return;
             }
             input.limitLines(MAX_CHARS_PER_BYTE * maxBytes);
@@ -148,16 +173,7 @@ public final class LineProducer {
                     shell.note("a CR within a line ends a record too; --json and --whole can keep it in a value");
                 }
                 if (format.hasRecord(line)) {
-                    LineRecord record = options.apply(format.read(line));
-                    checkTimestamp(number, record);
-                    if (record.isUncommitted()) {
-                        uncommitted.incrementAndGet();
-                    } else if (record.sizeBytes() > largestBytes) {
-                        largestBytes = record.sizeBytes();
-                        sendAlone(number, record, producer);
-                    } else {
-                        send(number, record, producer);
-                    }
+                    sendLine(number, format.read(line), placement, producer);
                 }
                 number++;
             }
@@ -165,36 +181,67 @@ public final class LineProducer {
             if (end.getCount() > 0) { // otherwise the producer was closed under this thread
                 String advice =
                         Reason.of(e).endsWith("as UTF-8") ? ", or send all bytes as one record with --whole" : "";
-                deliveries.onFailed(number, Phrases.cut(Reason.of(e)) + advice, false);
+                deliveries.onFailed(number, Reason.of(e) + advice, Failure.REFUSED);
             }
         } finally {
             end.countDown();
         }
     }
 
-    private void checkTimestamp(long line, LineRecord record) throws IOException {
-        if (record.timestamp() != null && !record.isUncommitted()) {
-            timestamps = timestamps == null ? TimestampRule.of(topic) : timestamps;
-            String doubt = timestamps.doubt(record.timestamp(), record.isCopy());
-            if (doubt != null && noted.add("timestamp")) {
-                shell.note("line " + line + ": " + doubt);
-            }
+    private void sendLine(long line, LineRecord read, Placement placement, KafkaProducer<byte[], byte[]> producer)
+            throws IOException {
+        if (read.isUncommitted()) {
+            uncommitted.incrementAndGet();
+            return;
+        }
+        LineRecord record = options.apply(read);
+        Integer partition = placement.of(read, record.key(), (kind, remark) -> noteOnce(kind, line, remark));
+        boolean isAlone = checkTimestamp(line, record);
+        isAlone |= record.sizeBytes() > largestBytes || (record.key() == null && !hasSentKeyless);
+        largestBytes = Math.max(largestBytes, record.sizeBytes());
+        hasSentKeyless |= record.key() == null;
+        // A record that the topic may refuse goes alone. Otherwise it would take its batch with it, while later lines
+        // are
+        // written. In a batch with a short one, Kafka's producer would even repeat a large one until its timeout.
+        if (isAlone) {
+            producer.flush();
+        }
+        send(line, record, partition, producer);
+        if (isAlone) {
+            producer.flush();
         }
     }
 
-    /**
-     * For the largest record so far, which the topic may refuse. In a batch with a short one, Kafka's producer would repeat it
-     * until its timeout, and later lines would be written meanwhile.
-     */
-    private void sendAlone(long line, LineRecord record, KafkaProducer<byte[], byte[]> producer) {
-        producer.flush();
-        send(line, record, producer);
-        producer.flush();
+    /** Returns whether the topic will probably refuse it. */
+    private boolean checkTimestamp(long line, LineRecord record) throws IOException {
+        Long timestamp = record.timestamp();
+        if (timestamp == null) {
+            return false;
+        } else if (timestamp < 0) {
+            noteOnce("no timestamp", line, "its timestamp -1 is not kept: such a record gets the present time");
+            return false;
+        }
+        timestamps = timestamps == null ? TimestampRule.of(topic) : timestamps;
+        String doubt = timestamps.doubt(timestamp, record.isCopy());
+        if (doubt != null) {
+            noteOnce("timestamp", line, doubt);
+        }
+        boolean isSuspect = suspectTimestamps < MAX_SUSPECT_TIMESTAMPS && timestamps.refuses(timestamp);
+        suspectTimestamps += isSuspect ? 1 : 0;
+        return isSuspect;
+    }
+
+    private void noteOnce(String kind, long line, String remark) {
+        if (noted.add(kind)) {
+            shell.note("line " + line + ": " + remark);
+        }
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // the callback gets the result
-    private void send(long line, LineRecord record, KafkaProducer<byte[], byte[]> producer) {
+    private void send(
+            long line, LineRecord record, @Nullable Integer partition, KafkaProducer<byte[], byte[]> producer) {
         long sizeBytes = record.sizeBytes(); // the callback must not hold the record's bytes
+        Long timestamp = record.timestamp();
         room.acquireUninterruptibly();
         if (end.getCount() == 0) {
             return;
@@ -202,8 +249,8 @@ public final class LineProducer {
         producer.send(
                 new ProducerRecord<>(
                         topic.name(),
-                        topic.partition(),
-                        record.timestamp(),
+                        partition,
+                        timestamp == null || timestamp < 0 ? null : timestamp,
                         record.key(),
                         record.value(),
                         record.headers()),
@@ -211,15 +258,19 @@ public final class LineProducer {
                     if (failure == null) {
                         deliveries.onWritten(line, sizeBytes);
                     } else {
-                        deliveries.onFailed(
-                                line,
-                                reasonOf(failure),
-                                failure instanceof RetriableException
-                                        && (retries || !(failure instanceof NotEnoughReplicasException)));
+                        deliveries.onFailed(line, reasonOf(failure), kindOf(failure));
                         end.countDown();
                     }
                     room.release();
                 });
+    }
+
+    private Failure kindOf(Exception failure) {
+        if (failure instanceof RetriableException && (retries || !(failure instanceof NotEnoughReplicasException))) {
+            return Failure.MAY_BE_WRITTEN;
+        }
+        // The records that the broker names get an error of the protocol, and the rest of their batch a general one.
+        return failure instanceof ApiException ? Failure.REFUSED : Failure.INNOCENT;
     }
 
     private String reasonOf(Exception failure) {
@@ -239,19 +290,23 @@ public final class LineProducer {
                 : Objects.requireNonNullElse(topic.refusal(failure, "Write"), Reason.of(failure));
     }
 
-    private int report() {
+    private int report(@Nullable File file, boolean isWhole) {
         if (uncommitted.get() > 0) {
             shell.note("records of aborted or undecided transactions were left out: " + uncommitted
                     + ". To write them, remove their field transaction");
         }
         String failure = deliveries.failure();
+        String outcome = deliveries.count()
+                + (isWhole || (failure == null && !isInterrupted)
+                        ? ""
+                        : " " + deliveries.missing(Path.of(System.getProperty("java.io.tmpdir"))));
         if (failure != null) {
             String cause = hasTimedOut ? topic.cluster().whyUnreachable() : null;
-            throw new StartRefusedException(
-                    Phrases.printable(failure + (cause == null ? "" : " The cluster cannot be reached: " + cause)));
+            throw new StartRefusedException(Phrases.printable((file == null ? "" : file + ", ") + failure + " "
+                    + outcome + (cause == null ? "" : " The cluster cannot be reached: " + cause)));
         }
         if (isInterrupted || shell.notesToTerminal()) {
-            shell.note(deliveries.count());
+            shell.note(outcome);
         }
         return isInterrupted ? Shell.INTERRUPTED : 0;
     }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a line says of a record.
  *
- * @param isCopy whether it was saved from a topic, and not written by hand
+ * @param timestamp null if the line names none, and -1 if it says that the record has none
  * @param isUncommitted whether it was saved from a transaction that is not known to be committed
  */
 @SuppressWarnings("ArrayRecordComponent") // only handed to the producer
@@ -19,10 +19,10 @@ public record LineRecord(
         byte @Nullable [] value,
         List<Header> headers,
         @Nullable Long timestamp,
-        boolean isCopy,
+        Origin origin,
         boolean isUncommitted) {
     static LineRecord of(String key, byte[] value) {
-        return new LineRecord(key.isEmpty() ? null : key.getBytes(UTF_8), value, List.of(), null, false, false);
+        return new LineRecord(key.isEmpty() ? null : key.getBytes(UTF_8), value, List.of(), null, Origin.NONE, false);
     }
 
     /** With this key unless it has one, with more headers, and if asked with null for an empty value. */
@@ -34,8 +34,13 @@ public record LineRecord(
                         ? headers
                         : Stream.concat(headers.stream(), more.stream()).toList(),
                 timestamp,
-                isCopy,
+                origin,
                 isUncommitted);
+    }
+
+    /** Whether it was saved from a topic, and not written by hand. */
+    boolean isCopy() {
+        return origin.offset() != null;
     }
 
     long sizeBytes() {

@@ -14,23 +14,45 @@ import org.jspecify.annotations.Nullable;
  * What a topic does to a record with a timestamp of its own.
  *
  * @param retentionMs negative if age deletes nothing
+ * @param maxAgeMs of a timestamp that the topic accepts
+ * @param maxLeadMs how far such a timestamp may be in the future
  * @param isAssumed whether these are Kafka's defaults, because this user cannot read the topic's settings
  */
-record TimestampRule(boolean isReplaced, long retentionMs, boolean isAssumed) {
+record TimestampRule(boolean isReplaced, long retentionMs, long maxAgeMs, long maxLeadMs, boolean isAssumed) {
     static TimestampRule of(ChosenTopic topic) {
         ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic.name());
         try (Admin admin = topic.cluster().impatientAdmin()) {
             Config found =
                     ChosenTopic.orNull(admin.describeConfigs(List.of(resource)).all(), resource);
             return found == null
-                    ? new TimestampRule(false, Duration.ofDays(7).toMillis(), true)
+                    ? new TimestampRule(
+                            false,
+                            Duration.ofDays(7).toMillis(),
+                            Long.MAX_VALUE,
+                            Duration.ofHours(1).toMillis(),
+                            true)
                     : new TimestampRule(
                             found.get("message.timestamp.type").value().equals("LogAppendTime"),
                             found.get("cleanup.policy").value().contains("delete")
                                     ? Long.parseLong(found.get("retention.ms").value())
                                     : -1,
+                            limit(found, "message.timestamp.before.max.ms"),
+                            limit(found, "message.timestamp.after.max.ms"),
                             false);
         }
+    }
+
+    /** Kafka before 3.6 does not have these settings. */
+    private static long limit(Config config, String name) {
+        return config.get(name) == null
+                ? Long.MAX_VALUE
+                : Long.parseLong(config.get(name).value());
+    }
+
+    /** Whether the broker will refuse it, if its clock agrees with this one. */
+    boolean refuses(long timestamp) {
+        long ageMs = System.currentTimeMillis() - timestamp;
+        return !isReplaced && (ageMs > maxAgeMs || -ageMs > maxLeadMs);
     }
 
     /** What to say of it, or null. Fails if the record would be lost only because its unit is wrong. */

@@ -46,7 +46,8 @@ final class WatchedInput extends FilterInputStream {
     @Override
     public int read(byte[] bytes, int offset, int length) throws IOException {
         if (lineBytes > maxLineBytes) {
-            throw new IOException("it has no line end within " + maxLineBytes + " bytes");
+            throw new IOException("it has no line end within " + maxLineBytes
+                    + " bytes; for so large a record, raise --set max.request.size and the topic's max.message.bytes");
         }
         int count = in.read(bytes, offset, length);
         for (int at = offset; at < offset + count; at++) {

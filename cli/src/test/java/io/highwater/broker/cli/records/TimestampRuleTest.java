@@ -13,7 +13,7 @@ class TimestampRuleTest {
     @ParameterizedTest
     @CsvSource({"false, the retention", "true, the default retention"})
     void aRetentionThatWasNotReadIsCalledTheDefault(boolean isAssumed, String words) throws IOException {
-        TimestampRule rule = new TimestampRule(false, 604_800_000, isAssumed);
+        TimestampRule rule = new TimestampRule(false, 604_800_000, Long.MAX_VALUE, Long.MAX_VALUE, isAssumed);
 
         assertThat(rule.doubt(SECONDS_OF_2020 * 1_000, false)).contains("older than " + words + " of ");
         assertThatIOException()

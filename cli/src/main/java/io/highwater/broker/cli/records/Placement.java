@@ -1,0 +1,144 @@
+package io.highwater.broker.cli.records;
+
+import io.highwater.coordination.history.Phrases;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.ToIntFunction;
+import java.util.zip.CRC32;
+import org.apache.kafka.common.utils.Utils;
+import org.jspecify.annotations.Nullable;
+
+/** Chooses the partition for the record of each line, and says where that is not the one that the line names. */
+final class Placement {
+    /** Of further topics in the lines, the number of partitions counts as unknown. */
+    private static final int MAX_SOURCES = 100;
+
+    private final String target;
+    private final int count;
+    private final @Nullable Integer chosen;
+    private final boolean repartitions;
+    private final ToIntFunction<String> countOf;
+    private final Map<String, Integer> sourceCounts = new HashMap<>();
+    private boolean fitsJava = true;
+    private boolean fitsLibrdkafka = true;
+
+    /**
+     * @param count of the target's partitions
+     * @param chosen by {@code --partition}
+     * @param countOf gives the number of partitions of another topic, or 0 if the cluster does not show such a topic
+     */
+    Placement(String target, int count, @Nullable Integer chosen, boolean repartitions, ToIntFunction<String> countOf) {
+        this.target = target;
+        this.count = count;
+        this.chosen = chosen;
+        this.repartitions = repartitions;
+        this.countOf = countOf;
+    }
+
+    /**
+     * Null if the producer is to choose. Fails if the record cannot be what its line means.
+     *
+     * @param key of the record, which the command line may have added
+     * @param note takes the kind of a remark, and its text
+     */
+    @Nullable
+    Integer of(LineRecord record, byte @Nullable [] key, BiConsumer<String, String> note) throws IOException {
+        Origin origin = origin(record, note);
+        String source = origin.topic();
+        Integer partition = origin.partition();
+        if (source != null && !source.equals(target) && origin.offset() == null) {
+            note.accept("topic", "its field topic is ignored: all records go to " + target);
+        }
+        if (partition == null || repartitions) {
+            return chosen;
+        } else if (chosen != null) {
+            if (!chosen.equals(partition)) {
+                note.accept("chosen", "its partition is not kept, because --partition names another one");
+            }
+            return chosen;
+        } else if (source == null) {
+            if (partition >= count) {
+                throw new IOException(lacks(partition) + "; --repartition ignores the partitions of the lines");
+            }
+            return partition;
+        }
+        return ofCopy(source, partition, key, note);
+    }
+
+    /** A topic of the same name may be in another cluster, so only that of another name has a known size. */
+    private @Nullable Integer ofCopy(
+            String source, int partition, byte @Nullable [] key, BiConsumer<String, String> note) {
+        int sourceCount = source.equals(target) ? 0 : partitionsOf(source);
+        if (sourceCount != 0 && sourceCount != count) {
+            note.accept(
+                    "count",
+                    "partitions are not kept, because " + source + " has " + sourceCount + " and " + target + " has "
+                            + count + "; each key goes where Java's producer puts it");
+            return null;
+        } else if (partition >= count) {
+            note.accept(
+                    "missing",
+                    lacks(partition) + ", so such records go where Java's producer puts their keys;"
+                            + " --repartition does that with all records");
+            return null;
+        } else if (key != null && !isUsual(key, partition)) {
+            note.accept(
+                    "unusual",
+                    "partitions are kept, but no usual producer puts the keys there in " + target
+                            + "; if you have changed keys, or" + " their topic does not have " + count
+                            + " partitions, use --repartition");
+        }
+        return partition;
+    }
+
+    /** A dead letter that returns to its topic belongs where its record was. */
+    private Origin origin(LineRecord record, BiConsumer<String, String> note) throws IOException {
+        Origin original = Origin.ofDeadLetter(record.headers());
+        if (original == null
+                || target.startsWith("dlq.")
+                || target.equals(record.origin().topic())) {
+            return record.origin();
+        }
+        if (record.key() == null && record.value() == null) {
+            throw new IOException(emptyLetter(original));
+        }
+        if (!target.equals(original.topic())) {
+            return record.origin();
+        }
+        note.accept("letter", "a dead letter has its record's key and value, but not its headers or its timestamp");
+        return original;
+    }
+
+    private int partitionsOf(String source) {
+        return sourceCounts.size() < MAX_SOURCES
+                ? sourceCounts.computeIfAbsent(source, countOf::applyAsInt)
+                : sourceCounts.getOrDefault(source, 0);
+    }
+
+    /** Whether Java's producer, or else librdkafka's, would choose the partitions of this key and all earlier ones. */
+    private boolean isUsual(byte[] key, int partition) {
+        fitsJava = fitsJava && Utils.toPositive(Utils.murmur2(key)) % count == partition;
+        if (fitsLibrdkafka) {
+            CRC32 hash = new CRC32();
+            hash.update(key);
+            fitsLibrdkafka = hash.getValue() % count == partition;
+        }
+        return fitsJava || fitsLibrdkafka;
+    }
+
+    private String lacks(int partition) {
+        return "the topic " + target + " has no partition " + partition;
+    }
+
+    private static String emptyLetter(Origin original) {
+        return "it is a dead letter without its record's key and value, which the group copies only with"
+                + " errors.deadletterqueue.copy.record.enable=true"
+                + (original.partition() == null || original.offset() == null
+                        ? ""
+                        : "; to read the record, use highwater consume " + Phrases.cut(String.valueOf(original.topic()))
+                                + " --json --partition " + original.partition() + " --offset " + original.offset()
+                                + " --count 1");
+    }
+}
