@@ -195,7 +195,9 @@ public final class LineProducer {
             return;
         }
         LineRecord record = options.apply(read);
-        Integer partition = placement.of(read, record.key(), (kind, remark) -> noteOnce(kind, line, remark));
+        Integer partition = format.isJson()
+                ? placement.of(read, record.key(), (kind, remark) -> noteOnce(kind, line, remark))
+                : topic.partition();
         boolean isAlone = checkTimestamp(line, record);
         isAlone |= record.sizeBytes() > largestBytes || (record.key() == null && !hasSentKeyless);
         largestBytes = Math.max(largestBytes, record.sizeBytes());
