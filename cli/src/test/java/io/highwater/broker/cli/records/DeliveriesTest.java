@@ -17,7 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class DeliveriesTest {
-    private static final int WRITTEN = Failure.values().length;
+    private static final List<Failure> FAILURES = List.of(Failure.values());
+    private static final int WRITTEN = FAILURES.size();
 
     @TempDir
     Path folder;
@@ -30,7 +31,7 @@ class DeliveriesTest {
             int[] fates = random.ints(lines + 1L, 0, WRITTEN + 3)
                     .map(each -> Math.min(each, WRITTEN))
                     .toArray();
-            fates[1 + random.nextInt(lines)] = Failure.REFUSED.ordinal();
+            fates[1 + random.nextInt(lines)] = FAILURES.indexOf(Failure.REFUSED);
             List<Integer> order =
                     new ArrayList<>(IntStream.rangeClosed(1, lines).boxed().toList());
             Collections.shuffle(order, random);
@@ -39,7 +40,7 @@ class DeliveriesTest {
                 if (fates[line] == WRITTEN) {
                     deliveries.onWritten(line, 1);
                 } else {
-                    deliveries.onFailed(line, "why", Failure.values()[fates[line]]);
+                    deliveries.onFailed(line, "why", FAILURES.get(fates[line]));
                 }
             }
 
@@ -62,7 +63,7 @@ class DeliveriesTest {
 
     private static List<Integer> with(int[] fates, Failure one, Failure other) {
         return IntStream.range(1, fates.length)
-                .filter(line -> fates[line] == one.ordinal() || fates[line] == other.ordinal())
+                .filter(line -> fates[line] == FAILURES.indexOf(one) || fates[line] == FAILURES.indexOf(other))
                 .boxed()
                 .toList();
     }
