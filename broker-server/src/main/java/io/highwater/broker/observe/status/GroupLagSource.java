@@ -36,19 +36,22 @@ import org.jspecify.annotations.Nullable;
  * The groups that this broker coordinates and how far they lag, for metrics. Committed offsets are read first and high
  * watermarks after them, so that no lag is negative; the high watermark is that of the replica here if it leads or is
  * in sync, and else the leader's. One thread at a time, which waits for the coordinator and for leaders for a short
- * time: if they are busy, the metrics repeat their last answer. So do the ages of records that it has no time to read.
+ * time. If the coordinator is silent, no group has a series, and neither has an age that there was no time to read.
  */
 public final class GroupLagSource implements GroupMetrics.View {
-    /** For all together. */
-    private static final long PATIENCE_MS = 500;
+    private static final long COORDINATOR_PATIENCE_MS = 4_000;
+
+    /** For all leaders together. */
+    private static final long LEADER_PATIENCE_MS = 500;
 
     /** No log is read after so long a time of reading. */
     private static final long MAX_READING_MS = 1_000;
 
-    private static final long NOT_READ = -2;
+    /** After that, a consumer group has its last committed offsets, and a share group has none. */
+    private static final long OFFSETS_TIMEOUT_MS = 1_500;
 
-    /** After that, a share group has no offsets until its share coordinator answers again. */
-    private static final long SHARE_TIMEOUT_MS = 10_000;
+    private static final CompletableFuture<List<CoordinatedGroup>> ANSWERED =
+            CompletableFuture.completedFuture(List.of());
 
     private final GroupCoordination groups;
     private final CoordinatedGroups local;
@@ -56,11 +59,10 @@ public final class GroupLagSource implements GroupMetrics.View {
     private final RemoteLag elsewhere;
     private final Clock clock;
     private final KnownTimestamps times = new KnownTimestamps();
-    private CompletableFuture<List<CoordinatedGroup>> asked = CompletableFuture.completedFuture(List.of());
-    private List<GroupSample> last = List.of();
+    private CompletableFuture<List<CoordinatedGroup>> asked = ANSWERED;
 
     /** A committed offset in a replica here, and the place for its sample. */
-    private record Local(Committed committed, long lastAgeMs, List<Offset> samples, int index) {}
+    private record Local(Committed committed, List<Offset> samples, int index) {}
 
     /** Asks nothing yet. */
     public GroupLagSource(
@@ -71,7 +73,7 @@ public final class GroupLagSource implements GroupMetrics.View {
             Peers peers,
             Clock clock) {
         this.groups = groups;
-        this.local = new CoordinatedGroups(groups, Integer.MAX_VALUE, Integer.MAX_VALUE, SHARE_TIMEOUT_MS, 0);
+        this.local = new CoordinatedGroups(groups, Integer.MAX_VALUE, Integer.MAX_VALUE, OFFSETS_TIMEOUT_MS, 0);
         this.partitions = partitions;
         this.elsewhere = new RemoteLag(nodeId, image, peers, clock::monotonicMs);
         this.clock = clock;
@@ -89,21 +91,23 @@ public final class GroupLagSource implements GroupMetrics.View {
 
     @Override
     public synchronized List<GroupSample> groups() {
-        long giveUpAtMs = clock.monotonicMs() + PATIENCE_MS;
-        if (asked.isDone()) {
-            asked = local.all().toCompletableFuture();
+        if (!asked.isDone()) {
+            return List.of(); // an earlier scrape has waited in vain
         }
+        asked = local.all().toCompletableFuture();
         try {
-            last = samples(asked.get(PATIENCE_MS, TimeUnit.MILLISECONDS), giveUpAtMs);
+            List<CoordinatedGroup> found = asked.get(COORDINATOR_PATIENCE_MS, TimeUnit.MILLISECONDS);
+            asked = ANSWERED;
+            return samples(found);
         } catch (TimeoutException | ExecutionException e) {
-            return last;
+            return List.of();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+            return List.of();
         }
-        return last;
     }
 
-    private List<GroupSample> samples(List<CoordinatedGroup> found, long giveUpAtMs) {
+    private List<GroupSample> samples(List<CoordinatedGroup> found) {
         Set<Position> away = new HashSet<>();
         for (CoordinatedGroup group : found) {
             for (Committed each : group.committed()) {
@@ -112,25 +116,22 @@ public final class GroupLagSource implements GroupMetrics.View {
                 }
             }
         }
-        Map<Position, Unread> answers = elsewhere.of(away, Math.max(0, giveUpAtMs - clock.monotonicMs()));
-        Map<String, List<Offset>> lastByGroup = new HashMap<>();
-        last.forEach(group -> lastByGroup.put(group.id(), group.offsets()));
+        Map<Position, Unread> answers = elsewhere.of(away, LEADER_PATIENCE_MS);
         List<GroupSample> samples = new ArrayList<>(found.size());
         Map<Partition, List<Local>> here = new HashMap<>();
         for (CoordinatedGroup group : found) {
-            List<Offset> before = lastByGroup.getOrDefault(group.id(), List.of());
             List<Offset> offsets = new ArrayList<>(group.committed().size());
             for (Committed each : group.committed()) {
                 Unread unread = answers.isEmpty() ? null : answers.get(position(each));
                 Partition partition = unread == null ? hosted(each) : null;
                 if (partition != null) {
                     here.computeIfAbsent(partition, first -> new ArrayList<>())
-                            .add(new Local(each, lastAgeMs(before, offsets.size(), each), offsets, offsets.size()));
+                            .add(new Local(each, offsets, offsets.size()));
                 }
                 offsets.add(
                         unread == null
                                 ? new Offset(each.topic(), each.partition(), each.offset(), -1, -1)
-                                : offset(each, unread.range(), unread.timestampMs(), -1));
+                                : offset(each, unread.range(), unread.timestampMs()));
             }
             samples.add(new GroupSample(group.id(), Math.max(0, group.members()), offsets));
         }
@@ -156,22 +157,12 @@ public final class GroupLagSource implements GroupMetrics.View {
                     offsets,
                     at -> mayRead && at < range.highWatermark()
                             ? partition.remote().timestampAt(at)
-                            : NOT_READ);
+                            : -1);
             for (int i = 0; i < offsets.length; i++) {
                 Local each = locals.get(i);
-                each.samples.set(each.index, offset(each.committed, range, timestampsMs[i], each.lastAgeMs));
+                each.samples.set(each.index, offset(each.committed, range, timestampsMs[i]));
             }
         }
-    }
-
-    /** Of the last scrape; -1 if that had another partition in this place. */
-    private static long lastAgeMs(List<Offset> before, int index, Committed now) {
-        Offset then = index < before.size() ? before.get(index) : null;
-        return then != null
-                        && then.partition() == now.partition()
-                        && then.topic().equals(now.topic())
-                ? then.lagMs()
-                : -1;
     }
 
     /** A follower applies retention by itself, so it may have deleted records that the leader still serves. */
@@ -183,9 +174,9 @@ public final class GroupLagSource implements GroupMetrics.View {
                         && !partition.role().leading());
     }
 
-    private Offset offset(Committed committed, LogRange range, long timestamp, long lastAgeMs) {
+    private Offset offset(Committed committed, LogRange range, long timestamp) {
         long lag = range.lagOf(committed);
-        long lagMs = timestamp < 0 ? (timestamp == NOT_READ ? lastAgeMs : -1) : Math.max(0, clock.wallMs() - timestamp);
+        long lagMs = timestamp < 0 ? -1 : Math.max(0, clock.wallMs() - timestamp);
         return new Offset(committed.topic(), committed.partition(), committed.offset(), lag, lag == 0 ? 0 : lagMs);
     }
 
