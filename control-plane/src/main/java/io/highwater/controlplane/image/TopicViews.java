@@ -4,6 +4,7 @@ import io.highwater.controlplane.PartitionView;
 import io.highwater.controlplane.TopicView;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -51,18 +52,20 @@ final class TopicViews {
     private static List<PartitionView> partitions(TopicImage topic) {
         int count = topic.partitions().size();
         List<PartitionView> views = new ArrayList<>(count);
+        SharedLists lists = new SharedLists();
         for (int index = 0; index < count; index++) {
             PartitionRegistration partition = topic.partitions().get(index);
             if (partition == null) {
                 throw new IllegalStateException(
                         "partition " + index + " of " + count + " is missing in " + topic.name());
             }
-            views.add(view(topic.name(), topic.id(), index, partition));
+            views.add(view(topic.name(), topic.id(), index, partition, lists));
         }
         return views;
     }
 
-    private static PartitionView view(String topic, Uuid topicId, int index, PartitionRegistration partition) {
+    private static PartitionView view(
+            String topic, Uuid topicId, int index, PartitionRegistration partition, SharedLists lists) {
         return new PartitionView(
                 topic,
                 topicId,
@@ -70,19 +73,32 @@ final class TopicViews {
                 partition.leader,
                 partition.leaderEpoch,
                 partition.partitionEpoch,
-                list(partition.replicas),
-                list(partition.isr),
-                list(partition.elr),
-                list(partition.lastKnownElr),
-                list(partition.addingReplicas),
-                list(partition.removingReplicas),
-                Arrays.asList(partition.directories),
+                lists.of(partition.replicas),
+                lists.of(partition.isr),
+                lists.of(partition.elr),
+                lists.of(partition.lastKnownElr),
+                lists.of(partition.addingReplicas),
+                lists.of(partition.removingReplicas),
+                lists.of(partition.directories),
                 partition.leaderRecoveryState == LeaderRecoveryState.RECOVERING);
     }
 
-    private static List<Integer> list(int[] ids) {
-        Integer[] boxed = new Integer[ids.length];
-        Arrays.setAll(boxed, i -> ids[i]);
-        return List.of(boxed);
+    /** Equal lists of a topic are one object. That saves memory, and cache misses for whoever walks all partitions. */
+    private static final class SharedLists {
+        private final Map<List<Integer>, List<Integer>> brokers = new HashMap<>();
+        private final Map<List<Uuid>, List<Uuid>> directories = new HashMap<>();
+
+        List<Integer> of(int[] ids) {
+            if (ids.length == 0) {
+                return List.of();
+            }
+            Integer[] boxed = new Integer[ids.length];
+            Arrays.setAll(boxed, i -> ids[i]);
+            return brokers.computeIfAbsent(Arrays.asList(boxed), List::copyOf);
+        }
+
+        List<Uuid> of(Uuid[] ids) {
+            return directories.computeIfAbsent(Arrays.asList(ids), List::copyOf);
+        }
     }
 }
