@@ -22,8 +22,6 @@ import io.highwater.broker.partition.RemoteLogs;
 import io.highwater.broker.partition.RoleListener;
 import io.highwater.broker.peer.PeerConnector;
 import io.highwater.broker.peer.PeerRequests;
-import io.highwater.broker.replicas.ArrivingReplica;
-import io.highwater.broker.replicas.DirectoryView;
 import io.highwater.broker.replicas.ImageMembership;
 import io.highwater.broker.replicas.Partitions;
 import io.highwater.broker.replicas.ProcessLimits;
@@ -47,7 +45,6 @@ import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.config.ConfigResource;
 
 /** Creates a broker's replicas, and the parts that fetch, repair, clean and watch them. */
@@ -262,14 +259,9 @@ final class ReplicaAssembly {
         node.metrics()
                 .disk()
                 .watch(
-                        () -> partitions.directories().stream()
-                                .collect(Collectors.toMap(DirectoryView::path, DirectoryView::online)),
+                        partitions::directoriesOnline,
                         () -> config.current().cordonedLogDirs(),
-                        () -> partitions.directories().stream()
-                                .flatMap(directory -> directory.arriving().stream())
-                                .mapToLong(ArrivingReplica::offsetLag)
-                                .max()
-                                .orElse(0));
+                        partitions::largestLagOfMoves);
     }
 
     private HealthWatch createHealthWatch(ReplicaFetchers fetchers, StatusAssembly status, StartSteps steps) {

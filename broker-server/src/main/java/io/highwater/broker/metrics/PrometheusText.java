@@ -151,26 +151,36 @@ final class PrometheusText extends SeriesWriter {
         return this;
     }
 
+    @SuppressWarnings("deprecation") // it copies the low byte of each character, which is right for ASCII
     private PrometheusText ascii(String value) {
-        for (int i = 0; i < value.length(); i++) {
-            put(value.charAt(i));
+        for (int from = 0; from < value.length(); ) {
+            int length = Math.min(room(), value.length() - from);
+            value.getBytes(from, from + length, buffer, used);
+            used += length;
+            from += length;
         }
         return this;
     }
 
     /** @param quoted whether it stands between quotes */
     private PrometheusText text(String value, boolean quoted) {
-        for (int i = 0; i < value.length(); i++) {
-            char c = value.charAt(i);
-            if (c >= 0x80) {
-                for (byte each : value.substring(i).getBytes(StandardCharsets.UTF_8)) {
-                    escaped(each, quoted);
-                }
-                return this;
-            }
-            escaped((byte) c, quoted);
+        if (isPlain(value)) {
+            return ascii(value);
+        }
+        for (byte each : value.getBytes(StandardCharsets.UTF_8)) {
+            escaped(each, quoted);
         }
         return this;
+    }
+
+    private static boolean isPlain(String value) {
+        for (int i = 0; i < value.length(); i++) {
+            char c = value.charAt(i);
+            if (c >= 0x80 || c == '\\' || c == '\n' || c == '"') {
+                return false;
+            }
+        }
+        return true;
     }
 
     private void escaped(byte c, boolean quoted) {

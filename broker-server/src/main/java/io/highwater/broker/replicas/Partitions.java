@@ -27,6 +27,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -391,6 +392,23 @@ public final class Partitions implements ImageListener, AutoCloseable {
                         arriving.getOrDefault(directory, List.of())));
         return Stream.concat(open, directories.leftOut().stream().map(DirectoryView::leftOut))
                 .toList();
+    }
+
+    /** Each log directory, and whether it works. Looks at no replica. */
+    public Map<Path, Boolean> directoriesOnline() {
+        Map<Path, Boolean> online = new HashMap<>();
+        directories.leftOut().forEach(path -> online.put(path, false));
+        directories.all().forEach(directory -> online.put(directory.files().path(), directory.isOnline()));
+        return online;
+    }
+
+    /** How many records the slowest move to another log directory has left to copy. */
+    public long largestLagOfMoves() {
+        return directories.all().stream()
+                .flatMap(directory -> moves.arrivingIn(directory).stream())
+                .mapToLong(ArrivingReplica::offsetLag)
+                .max()
+                .orElse(0);
     }
 
     private static DirectoryView view(DataDirectory directory, List<Partition> replicas, List<ArrivingReplica> moved) {
