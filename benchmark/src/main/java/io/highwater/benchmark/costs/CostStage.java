@@ -45,7 +45,7 @@ public enum CostStage {
     public Alternation alternation(double length) {
         return this == KILLED
                 ? new Alternation(0, 0, (int) Math.ceil(length), 0)
-                : new Alternation(1, 0.9 * length, (int) Math.ceil(2 * length), 0.45 * length, 1);
+                : new Alternation(1, 1.8 * length, (int) Math.ceil(2 * length), 0.9 * length, 4);
     }
 
     public ClusterPlan plan(int port) {
