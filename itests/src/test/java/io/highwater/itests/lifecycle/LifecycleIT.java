@@ -104,6 +104,7 @@ class LifecycleIT {
     }
 
     @Test
+    @Tag("soak")
     void oldClustersKeepTheirRecordsAndClients() {
         run(
                 LongStream.of(1, 6),
@@ -185,6 +186,7 @@ class LifecycleIT {
     }
 
     @Test
+    @Tag("soak")
     void tieredStorageKeepsItsRecordsWhateverElseHappens() {
         runAsGenerated(LongStream.of(1, 3), TieredHistories::generate);
 
@@ -192,6 +194,7 @@ class LifecycleIT {
     }
 
     @Test
+    @Tag("soak")
     void aDrainKeepsAllRecordsWhateverElseHappens() {
         runAsGenerated(LongStream.of(1), DrainHistories::generate);
     }

@@ -38,6 +38,7 @@ class PasswordChangeIT {
     }
 
     @Test
+    @Tag("soak")
     void theStepsOfTheManualCostNoClientAnError() throws Exception {
         start(3, 3);
         try (SteadyClients clients = new SteadyClients(cluster.admin(), cluster.servers(), Map.of())) {

@@ -86,6 +86,7 @@ class MixedCoordinatorsIT {
     }
 
     @Test
+    @Tag("soak")
     void aShareGroupFinishesEachRecordWhileItsLeaderMovesToo() throws Exception {
         cluster.createTopic(ShareTrial.TOPIC, TO_KAFKA);
 
@@ -119,6 +120,7 @@ class MixedCoordinatorsIT {
     }
 
     @Test
+    @Tag("soak")
     void aStreamsGroupKeepsItsMemberAndCountsEachRecordOnce(@TempDir Path state) throws Exception {
         cluster.createTopic("in", TO_HIGHWATER);
         cluster.createTopic("out", TO_KAFKA);

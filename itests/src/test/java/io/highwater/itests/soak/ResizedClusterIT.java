@@ -38,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Real processes under transactional load, with a consumer group: brokers come, go and die, and no client notices. */
 @Tag("long")
+@Tag("soak")
 @NullUnmarked
 class ResizedClusterIT {
     private static final String TOPIC = "accounts";
