@@ -7,14 +7,15 @@ import java.util.Iterator;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 
 /**
- * Keeps the buffers of Kafka's decompressing streams for the next stream, at most 1 MiB for the whole JVM. For a small
- * batch, allocating them costs more than decompressing. Any thread.
+ * Keeps the buffers of Kafka's decompressing streams for the next stream, for the whole JVM. For a small batch,
+ * allocating them costs more than decompressing. Any thread.
  */
 public final class SpareBuffers extends BufferSupplier {
     /** The only one. */
     public static final SpareBuffers SHARED = new SpareBuffers();
 
-    static final int MAX_BYTES = 1 << 20;
+    /** A producer of LZ4 chooses the size of its blocks, up to 4 MiB. Two of those fit, beside small ones. */
+    static final int MAX_BYTES = 9 << 20;
 
     /** The one that was released last is first. */
     private final Deque<ByteBuffer> spare = new ArrayDeque<>();

@@ -1,6 +1,7 @@
 package io.highwater.storage.validation;
 
 import io.highwater.storage.codec.SnappyFraming;
+import io.highwater.storage.codec.SpareBuffers;
 import io.highwater.storage.codec.WholeRecords;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -8,7 +9,6 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 import org.apache.kafka.common.record.internal.RecordBatch;
-import org.apache.kafka.common.utils.internals.BufferSupplier;
 
 /**
  * Opens the records of a batch for reading, decompressed if necessary: as {@link WholeRecords}, or else through Kafka's
@@ -17,7 +17,7 @@ import org.apache.kafka.common.utils.internals.BufferSupplier;
 final class RecordDecompressor {
     private static final int READ_AHEAD_BYTES = 4096;
 
-    private final ThreadLocal<Buffers> buffers = ThreadLocal.withInitial(Buffers::new);
+    private final ThreadLocal<byte[]> readAhead = ThreadLocal.withInitial(() -> new byte[READ_AHEAD_BYTES]);
     private final boolean alwaysStreams;
 
     RecordDecompressor() {
@@ -27,12 +27,6 @@ final class RecordDecompressor {
     /** @param alwaysStreams for tests, which compare the two ways */
     RecordDecompressor(boolean alwaysStreams) {
         this.alwaysStreams = alwaysStreams;
-    }
-
-    /** The buffers of one thread. */
-    private static final class Buffers {
-        final BufferSupplier decompression = new BlockBuffers();
-        final byte[] readAhead = new byte[READ_AHEAD_BYTES];
     }
 
     /**
@@ -53,9 +47,8 @@ final class RecordDecompressor {
         if (codec == CompressionType.SNAPPY) {
             SnappyFraming.check(records.duplicate());
         }
-        Buffers mine = buffers.get();
         return RecordInput.of(
-                Compression.of(codec).build().wrapForInput(records, RecordBatch.MAGIC_VALUE_V2, mine.decompression),
-                mine.readAhead);
+                Compression.of(codec).build().wrapForInput(records, RecordBatch.MAGIC_VALUE_V2, SpareBuffers.SHARED),
+                readAhead.get());
     }
 }
