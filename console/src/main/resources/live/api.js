@@ -13,11 +13,13 @@ const TIMEOUT_MS = 35_000;
  * @typedef {{text: string, bytes: number, cut: boolean, binary: boolean, note: string, base64: string} | null} Part
  * @typedef {{in: 'KEY' | 'VALUE' | 'HEADER', header: number | null, before: string, text: string, after: string}} Match
  * @typedef {{partition: number, offset: number, timestamp: number, transactional: boolean,
- *   transaction: 'COMMITTED' | 'ABORTED' | 'OPEN' | 'UNKNOWN' | null, key: Part, value: Part,
+ *   transaction: 'COMMITTED' | 'ABORTED' | 'OPEN' | null, key: Part, value: Part,
  *   headers: {key: Part, value: Part}[], headerCount: number, match?: Match}} Shown
  * @typedef {{partition: number, reason: string}} Waiting
  * @typedef {{partition: number, firstOffset: number, endOffset: number, reason: string}} Skipped
- * @typedef {{records: Shown[], next: string | null, passed: number, left: number, waiting: Waiting[], skipped: Skipped[]}} Step
+ * @typedef {{topicId: string, partitions: number, sinceMs: number | null, untilMs: number | null}} Bounds
+ * @typedef {{records: Shown[], next: string | null, passed: number, left: number, uncounted: number, waiting: Waiting[],
+ *   skipped: Skipped[], note: string | null, bounds: Bounds, coverage: Coverage}} Step
  */
 
 /**
@@ -52,7 +54,7 @@ const TIMEOUT_MS = 35_000;
 /**
  * The answer at a path. A route gets its line here when a checked file asks it.
  * @template {string} P
- * @typedef {P extends `/api/records/${string}/${number}/${number}?as=shown` ? Shown
+ * @typedef {P extends `/api/records/${string}/${number}/${number}?as=shown&${string}` ? Shown
  *   : P extends `/api/records/${string}/${string}` ? unknown
  *   : P extends `/api/records/${string}` ? Step
  *   : P extends `/api/settings/${string}` ? {settings: Setting[]}
@@ -69,7 +71,25 @@ const TIMEOUT_MS = 35_000;
  * @param {RequestInit & {timeoutMs?: number}} options
  * @returns {Promise<Answer<P>>}
  */
-export async function ask(path, { timeoutMs = TIMEOUT_MS, signal, ...options } = {}) {
+export async function ask(path, options = {}) {
+  return request(path, options, (response) => response.json());
+}
+
+/**
+ * The same for an answer that is a file.
+ * @param {string} path
+ */
+export async function askBytes(path) {
+  return new Uint8Array(await request(path, {}, (response) => response.arrayBuffer()));
+}
+
+/**
+ * @template T
+ * @param {string} path
+ * @param {RequestInit & {timeoutMs?: number}} options
+ * @param {(response: Response) => Promise<T>} read
+ */
+async function request(path, { timeoutMs = TIMEOUT_MS, signal, ...options }, read) {
   const timeout = AbortSignal.timeout(timeoutMs);
   /** @param {string} otherwise */
   const fail = (otherwise) => {
@@ -82,5 +102,5 @@ export async function ask(path, { timeoutMs = TIMEOUT_MS, signal, ...options } =
     const refusal = await response.json().catch(() => ({}));
     throw new Error(refusal.error ?? `The broker answered ${response.status}`);
   }
-  return response.json().catch(() => fail('the answer was cut off'));
+  return read(response).catch(() => fail('the answer was cut off'));
 }

@@ -1,5 +1,33 @@
 // Elements without a framework.
 
+export const RIGHT_TO_LEFT = /[\u0590-\u08ff\u200f\ufb1d-\ufdff\ufe70-\ufefc\u{10800}-\u{10fff}\u{1e800}-\u{1efff}]/u;
+/** These change the direction of all text after them. */
+const DIRECTION_CONTROLS = /[\u202a-\u202e\u2066-\u2069]/g;
+
+/** A name or a sentence with the controls of direction written by their numbers. For places that take no elements. */
+export function revealed(text) {
+  return text.replace(DIRECTION_CONTROLS, (each) => `\\u${each.charCodeAt(0).toString(16)}`);
+}
+
+/** The same as pieces, in which words that run from right to left cannot move the words and numbers around them. */
+function isolated(text) {
+  const plain = revealed(text);
+  if (!RIGHT_TO_LEFT.test(plain)) {
+    return [plain];
+  }
+  const pieces = [];
+  plain.split(/([\s"',:;()]+|\.(?=\s|$))/).forEach((word) => {
+    if (!RIGHT_TO_LEFT.test(word)) {
+      pieces.push(word);
+    } else if (pieces.at(-1) === ' ' && pieces.at(-2) instanceof Node) {
+      pieces.at(-2).append(pieces.pop(), word);
+    } else {
+      pieces.push(h('bdi', {}, new Text(word)));
+    }
+  });
+  return pieces;
+}
+
 /** Builds an element: attributes that begin with "on" are listeners, those that are false or null are left out. */
 export function h(tag, attributes = {}, ...children) {
   const element = document.createElement(tag);
@@ -10,10 +38,11 @@ export function h(tag, attributes = {}, ...children) {
     if (name.startsWith('on')) {
       element.addEventListener(name.slice(2), value);
     } else {
-      element.setAttribute(name, value === true ? '' : value);
+      mark(element, name, value === true ? '' : value);
     }
   }
-  element.append(...children.flat().filter((child) => child !== null && child !== undefined));
+  element.append(...children.flat().filter((child) => child !== null && child !== undefined)
+    .flatMap((child) => (typeof child === 'string' ? isolated(child) : child)));
   return element;
 }
 
@@ -21,7 +50,7 @@ export function h(tag, attributes = {}, ...children) {
 export function say(element, text) {
   if (element.spoken !== text) {
     element.spoken = text;
-    element.textContent = text;
+    element.replaceChildren(...isolated(`${text ?? ''}`).filter((piece) => piece !== ''));
   }
 }
 
@@ -31,8 +60,11 @@ export function mark(element, name, value) {
     if (element.hasAttribute(name)) {
       element.removeAttribute(name);
     }
-  } else if (element.getAttribute(name) !== String(value)) {
-    element.setAttribute(name, value);
+    return;
+  }
+  const text = name === 'title' ? revealed(String(value)) : String(value);
+  if (element.getAttribute(name) !== text) {
+    element.setAttribute(name, text);
   }
 }
 

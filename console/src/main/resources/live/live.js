@@ -3,7 +3,7 @@
 import { currentAddress } from './address.js';
 import { ask } from './api.js';
 import { Brokers } from './brokers.js';
-import { byId, mark, say } from './dom.js';
+import { byId, mark, revealed, say } from './dom.js';
 import { Events } from './events.js';
 import { showFindings } from './findings.js';
 import { GroupList } from './group-list.js';
@@ -145,7 +145,7 @@ function choose() {
   pages[view].close?.();
   document.querySelectorAll('dialog').forEach((each) => each.close());
   view = address.page;
-  document.title = `${address.name || address.tab} · Highwater`;
+  document.title = `${revealed(address.name || address.tab)} · Highwater`;
   mark(document.body, 'data-page', view);
   document.querySelectorAll('[data-pages]').forEach((part) => mark(part, 'hidden', !part.dataset.pages.split(' ').includes(view)));
   document.querySelectorAll('nav a').forEach((tab) => mark(tab, 'aria-current', tab.dataset.view === address.tab && 'page'));

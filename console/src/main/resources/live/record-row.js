@@ -3,41 +3,40 @@
 import { recordsAddress } from './address.js';
 import { h, mark, say } from './dom.js';
 import { saveFile } from './save.js';
-import { isCut, pathOf, wholeRecord } from './search.js';
-import { laidOut } from './value.js';
+import { isCut } from './search.js';
+import { laidOut, marked } from './value.js';
 import { bytes, count, number } from './words.js';
 
 /** @import { Part, Shown } from './api.js' */
 
 /** A line of the list has room for about so many characters of a key, and of a value. */
 const SEEN_CHARS = { KEY: 20, VALUE: 40, VALUE_IF_WIDE: 70 };
-const WIDE = matchMedia('(min-width: 85rem)');
 const MAX_MARKS = 50;
+const WIDE = matchMedia('(min-width: 85rem)');
 
 /** @type {Record<string, [string, string]>} The badge and the explanation of each outcome. */
 const OUTCOMES = {
   COMMITTED: ['', 'Committed.'],
   ABORTED: ['aborted', 'Aborted: consumers with read_committed never get this record.'],
-  OPEN: ['open', 'Open when this record was read: consumers with read_committed wait for its end.'],
-  UNKNOWN: ['pending', 'Open, or behind an open transaction, when this record was read: consumers with read_committed wait.'],
+  OPEN: ['open', 'Open at the time of the search: consumers with read_committed wait for its end.'],
 };
 
 export class RecordRow {
   element;
   record;
-  #topic;
+  #search;
   #badge = h('span', { class: 'badge' });
   #outcome = h('span');
   #said = h('span', { class: 'soft', role: 'status' });
 
   /**
-   * @param {string} topic
+   * @param {import('./search.js').Search} search
    * @param {Shown} record
    * @param {import('./zone.js').Zone} zone
    */
-  constructor(topic, record, zone) {
+  constructor(search, record, zone) {
     this.record = record;
-    this.#topic = topic;
+    this.#search = search;
     this.element = h('details', { class: 'record' }, h('summary', {},
       h('span', { 'data-of': 'time' }, zone.time(record.timestamp)),
       h('span', { 'data-of': 'partition' }, `${record.partition}`), h('span', { 'data-of': 'offset' }, number(record.offset)),
@@ -68,7 +67,7 @@ export class RecordRow {
       return null;
     }
     const where = match.header === null ? `the ${match.in.toLowerCase()}` : `header ${headers[match.header]?.key?.text ?? `number ${match.header + 1}`}`;
-    return h('span', { 'data-of': 'match' }, `In ${where}: `, h('code', {}, match.before, h('mark', {}, match.text), match.after));
+    return h('span', { 'data-of': 'match' }, `In ${where}: `, h('code', {}, marked(match.before + match.text + match.after, [[match.before.length, match.before.length + match.text.length]])));
   }
 
   async #open() {
@@ -76,7 +75,7 @@ export class RecordRow {
     this.element.append(list);
     this.#fill(list, this.record);
     if (isCut(this.record)) {
-      await wholeRecord(this.#topic, this.record).then((whole) => this.#fill(list, whole), (failure) => this.#fail(failure));
+      await this.#search.shown(this.record).then((whole) => this.#fill(list, whole), (failure) => this.#fail(failure));
     }
     list.querySelectorAll('pre').forEach((box) => {
       box.scrollTop = (box.querySelector('mark')?.offsetTop ?? 0) - box.clientHeight / 2;
@@ -95,7 +94,7 @@ export class RecordRow {
       ['Headers', headerCount > 0 && [...headerLines, headerCount > headers.length ? count(headerCount - headers.length, 'more header') : '']],
       ['Transaction', transaction && this.#outcome],
       ['Value', [this.#whole(value, 'value'), h('p', { class: 'actions' }, value && this.#saveButton(value, 'value'),
-        h('a', { href: recordsAddress(this.#topic, { from: 'offset', at: `${offset}`, partitions: `${partition}` }) }, 'Read on from here'), this.#said)].flat()],
+        h('a', { href: recordsAddress(this.#search.topic, { from: 'offset', at: `${offset}`, partitions: `${partition}`, topicId: this.#search.bounds?.topicId ?? '' }) }, 'Read on from here'), this.#said)].flat()],
     ];
     list.replaceChildren(...entries.filter(([, content]) => content).flatMap(([term, content]) => [h('dt', {}, term), h('dd', {}, content)]));
   }
@@ -123,11 +122,8 @@ export class RecordRow {
   /** @param {string} name */
   async #save(name) {
     say(this.#said, '');
-    const response = await fetch(`${pathOf(this.#topic, this.record)}?part=${name}`);
-    if (!response.ok) {
-      throw new Error((await response.json()).error);
-    }
-    saveFile(`${this.#topic}-${this.record.partition}-${this.record.offset}${name === 'value' ? '' : `-${name}`}.bin`, [await response.arrayBuffer()]);
+    const whole = await this.#search.bytes(this.record, name);
+    saveFile(`${this.#search.topic}-${this.record.partition}-${this.record.offset}${name === 'value' ? '' : `-${name}`}.bin`, [whole]);
   }
 
   /** @param {Error} failure */
@@ -154,10 +150,14 @@ export class RecordRow {
   #marked(text) {
     const signs = [...(this.record.match?.text ?? '').replace(/\s/g, '')];
     if (signs.length === 0) {
-      return [text];
+      return marked(text, []);
     }
-    const pieces = text.split(new RegExp(`(${signs.map((each) => `\\u{${each.codePointAt(0)?.toString(16)}}`).join('\\s*')})`, 'u'));
-    const rest = pieces.splice(2 * MAX_MARKS).join('');
-    return [...pieces.map((piece, i) => (i % 2 === 0 ? piece : h('mark', {}, piece))), rest];
+    const pattern = new RegExp(signs.map((each) => `\\u{${each.codePointAt(0)?.toString(16)}}`).join('\\s*'), 'gu');
+    /** @type {[number, number][]} */
+    const places = [];
+    for (let found = pattern.exec(text); found !== null && places.length < MAX_MARKS; found = pattern.exec(text)) {
+      places.push([found.index, pattern.lastIndex]);
+    }
+    return marked(text, places);
   }
 }

@@ -1,10 +1,16 @@
 // Saves records as files: one part as its bytes, or the matches of a search as JSON lines.
 
 import { h } from './dom.js';
-import { isCut, Search, wholeRecord } from './search.js';
-import { count } from './words.js';
+import { lineOf, shownParts, storedParts } from './line.js';
+import { isCut, MAX_SAVED } from './search.js';
+import { count, number } from './words.js';
 
-const MAX_RECORDS = 10_000;
+/** @import { Search } from './search.js' */
+
+/** The search pauses after so many records, until they have been read whole. */
+const ROUND = 500;
+/** After so many records in a row that cannot be read whole, the saving ends. */
+const MAX_FAILURES = 10;
 const MAX_CHARS = 64 * 1024 * 1024;
 
 /**
@@ -17,16 +23,19 @@ export function saveFile(name, pieces) {
   setTimeout(() => URL.revokeObjectURL(href), 10_000);
 }
 
-/** Runs a search once more, to its end, and saves what it finds. */
+/** Saves the records that a search has found, and those that it has still to find. Of the tail, it saves those shown. */
 export class MatchFile {
   isRunning = true;
   #search;
   #report;
-  /** @type {Map<string, {partition: number, offset: number, line: string}>} By the places of their records. */
-  #lines = new Map();
+  /** @type {{partition: number, offset: number, line: string, transactional: boolean}[]} */
+  #lines = [];
   #chars = 0;
-  #cutRecords = 0;
-  #isCancelled = false;
+  /** How many of the records found have been saved, or left out. */
+  #taken = 0;
+  /** Why the last record was left out. */
+  #failure = '';
+  #failuresInRow = 0;
 
   /**
    * @param {Search} shown
@@ -34,28 +43,28 @@ export class MatchFile {
    */
   constructor(shown, report) {
     this.#report = report;
-    this.#search = new Search(shown.topic, { ...shown.query, from: shown.follows ? 'end' : shown.query.from }, () => this.#showProgress());
+    this.#search = shown.copy(() => this.#showProgress());
   }
 
   async run() {
     const search = this.#search;
-    try {
-      while (this.isRunning && this.#hasRoom() && search.state !== 'ended' && search.error === '') {
-        await search.run();
-        await this.#addFound();
+    this.#showProgress();
+    if (search.follows) {
+      await search.settle().catch((failure) => { search.error = failure.message; });
+      await this.#add([...search.records.values()]);
+    } else {
+      await this.#add(search.first);
+      while (this.isRunning && this.#goesOn() && search.state !== 'ended' && search.error === '') {
+        await search.run(ROUND);
+        await this.#add(search.first);
       }
-    } catch (failure) {
-      search.error = /** @type {Error} */ (failure).message;
     }
-    if (this.#isCancelled) {
-      return;
-    }
-    if (this.#lines.size > 0) {
+    if (this.#lines.length > 0) {
       // In the order of the logs, so that a key's last value is still its last when the file is sent again.
-      const ordered = [...this.#lines.values()].sort((a, b) => a.partition - b.partition || a.offset - b.offset);
-      saveFile(`${search.topic}.jsonl`, ordered.map((each) => each.line));
+      this.#lines.sort((a, b) => a.partition - b.partition || a.offset - b.offset);
+      saveFile(`${search.topic}.jsonl`, this.#lines.map((each) => each.line));
     }
-    const outcome = `Saved ${count(this.#lines.size, 'record')}.${this.#whyIncomplete()}`;
+    const outcome = `Saved ${count(this.#lines.length, 'record')}.${this.#whyIncomplete()}`;
     this.isRunning = false;
     this.#report(outcome);
   }
@@ -66,68 +75,51 @@ export class MatchFile {
     this.#search.stop();
   }
 
-  /** Ends without a file, and without a further report. */
-  cancel() {
-    this.#isCancelled = true;
-    this.stop();
-  }
-
   #hasRoom() {
-    return !this.#isCancelled && this.#lines.size < MAX_RECORDS && this.#chars < MAX_CHARS;
+    return this.#taken < MAX_SAVED && this.#chars < MAX_CHARS;
   }
 
-  async #addFound() {
-    for (const [place, found] of this.#search.records) {
-      if (this.#hasRoom() && !this.#lines.has(place)) {
-        const record = isCut(found) ? await wholeRecord(this.#search.topic, found) : found;
-        const line = `${JSON.stringify(lineOf(this.#search.topic, record))}\n`;
-        this.#lines.set(place, { partition: record.partition, offset: record.offset, line });
+  #goesOn() {
+    return this.#hasRoom() && this.#failuresInRow < (this.isRunning ? MAX_FAILURES : 1);
+  }
+
+  /** @param {import('./api.js').Shown[]} found */
+  async #add(found) {
+    while (this.#goesOn() && this.#taken < found.length) {
+      const record = found[this.#taken++];
+      try {
+        const parts = isCut(record) ? storedParts(await this.#search.bytes(record, 'record')) : shownParts(record);
+        const line = lineOf(this.#search.topic, record, parts);
+        this.#lines.push({ partition: record.partition, offset: record.offset, line, transactional: record.transactional });
         this.#chars += line.length;
-        this.#cutRecords += isCut(record) ? 1 : 0;
+        this.#failuresInRow = 0;
+      } catch (failure) {
+        this.#failure = `at offset ${number(record.offset)} of partition ${record.partition}: ${/** @type {Error} */ (failure).message}`;
+        this.#failuresInRow++;
+      }
+      if (isCut(record)) {
         this.#showProgress();
       }
     }
   }
 
   #showProgress() {
+    const { left, uncounted, waiting } = this.#search;
     if (this.isRunning) {
-      const waits = this.#search.waiting.length > 0 ? ` Waiting, because ${this.#search.waiting[0].reason}.` : '';
-      this.#report(`Saving: ${count(this.#search.found, 'record')} so far, ${count(this.#search.left, 'offset')} left.${waits}`);
+      const waits = waiting.length > 0 ? ` Waiting, because ${waiting[0].reason}.` : '';
+      this.#report(`Saving: ${count(this.#lines.length, 'record')} so far, ${uncounted > 0 ? 'at least ' : ''}${count(left, 'offset')} left.${waits}`);
     }
   }
 
   #whyIncomplete() {
     const search = this.#search;
-    const hasAll = search.state === 'ended' && search.found === this.#lines.size;
-    const end = this.isRunning ? `a file has at most ${count(MAX_RECORDS, 'record')} and 64 MiB` : 'the saving was stopped';
-    return (hasAll ? '' : ` There may be more: ${search.error || end}.`)
+    const hasAll = search.follows ? search.error === '' && search.records.size === this.#taken : search.state === 'ended' && search.found === this.#taken;
+    const end = this.#hasRoom() ? 'the saving was stopped' : `a file has at most ${count(MAX_SAVED, 'record')} and 64 MiB`;
+    const leftOut = this.#taken - this.#lines.length;
+    const lacks = (hasAll ? '' : ` There may be more: ${search.error || end}.`)
       + (search.skipped > 0 ? ` ${count(search.skipped, 'offset')} could not be read.` : '')
-      + (this.#cutRecords > 0 ? ` Too large to be whole, and marked "cut": ${count(this.#cutRecords, 'record')}.` : '');
-  }
-}
-
-/**
- * @param {string} topic
- * @param {import('./api.js').Shown} record
- */
-function lineOf(topic, record) {
-  const { partition, offset, timestamp, transaction, key, value, headers } = record;
-  return { topic, partition, offset, timestamp, transaction, key: exactly(key), value: exactly(value),
-    headers: headers.map((each) => ({ key: exactly(each.key), value: exactly(each.value) })), cut: isCut(record) || undefined };
-}
-
-/**
- * Text as it is stored, and other bytes in Base64.
- * @param {import('./api.js').Part} part
- */
-function exactly(part) {
-  if (part === null || part.binary || part.note) {
-    return part && { base64: part.base64 };
-  }
-  try {
-    const stored = Uint8Array.from(atob(part.base64), (each) => each.charCodeAt(0));
-    return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(stored, { stream: part.cut });
-  } catch {
-    return { base64: part.base64 };
+      + (leftOut > 0 ? ` ${count(leftOut, 'record')} could not be read whole, and the file lacks them. The last one is ${this.#failure}.` : '')
+      + (search.follows ? ' Of the tail, the file has only the records that were shown.' : '');
+    return lacks !== '' && this.#lines.some((each) => each.transactional) ? `${lacks} So it may have only a part of a transaction.` : lacks;
   }
 }

@@ -1,17 +1,20 @@
 // One search for records: asks /api/records step by step. The broker keeps nothing, so to stop is to ask no more.
 
 import { withQuery } from './address.js';
-import { ask } from './api.js';
-import { number } from './words.js';
+import { ask, askBytes } from './api.js';
+import { count } from './words.js';
 
-/** @import { Shown, Step, Waiting } from './api.js' */
+/** @import { Bounds, Coverage, Shown, Step, Waiting } from './api.js' */
 
 /** A search pauses when it has found so many more. */
 const PAGE = 50;
+const MAX_STEP = 100;
 const MAX_KEPT = 500;
+/** So many are remembered for a file. */
+export const MAX_SAVED = 10_000;
 const MAX_NOTES = 10;
 const PAUSE_MS = 1000;
-/** The tail asks again about open transactions in so many partitions at a time. */
+/** The tail asks again about open transactions with so many requests at a time. */
 const MAX_RECHECKS = 8;
 
 /** @param {Shown} record */
@@ -21,30 +24,22 @@ export const placeOf = (record) => `${record.partition}:${record.offset}`;
 export const isCut = ({ key, value, headers, headerCount }) =>
   headerCount > headers.length || [key, value, ...headers.flatMap((each) => [each.key, each.value])].some((part) => part?.cut);
 
-/**
- * @param {string} topic
- * @param {Shown} record
- * @returns {`/api/records/${string}/${number}/${number}`}
- */
-export const pathOf = (topic, record) => `/api/records/${encodeURIComponent(topic)}/${record.partition}/${record.offset}`;
-
-/**
- * @param {string} topic
- * @param {Shown} record
- * @returns {Promise<Shown>}
- */
-export async function wholeRecord(topic, record) {
-  return ask(`${pathOf(topic, record)}?as=shown`);
-}
-
 export class Search {
   /** @type {'running' | 'paused' | 'ended'} */
   state = 'paused';
   /** @type {Map<string, Shown>} The last ones found, by their places. */
   records = new Map();
+  /** @type {Shown[]} The first ones found; none in the tail. */
+  first = [];
+  /** @type {Bounds | null} What the first step has fixed. */
+  bounds = null;
   found = 0;
   passed = 0;
   left = 0;
+  /** Partitions whose offsets are not in `left`. */
+  uncounted = 0;
+  /** Why the first offset gives no records. */
+  hint = '';
   /** Offsets that could not be read, and the reasons for the last of them. */
   skipped = 0;
   /** @type {string[]} */
@@ -53,6 +48,10 @@ export class Search {
   jumped = 0;
   /** @type {Waiting[]} */
   waiting = [];
+  /** @type {Coverage | undefined} Of the last step. */
+  #coverage;
+  /** @type {Set<string>} The places of open transactions that the tail has asked about in this round. */
+  #rechecked = new Set();
   error = '';
   topic;
   query;
@@ -75,15 +74,66 @@ export class Search {
     return this.query.from === 'now';
   }
 
-  /** Begins, or goes on where it has paused. */
-  async run() {
+  /** What all steps so far lack. */
+  get coverage() {
+    if (this.#coverage === undefined) {
+      return undefined;
+    }
+    const jumped = this.jumped > 0 ? [`Records arrive faster than this page shows them, so at least ${count(this.jumped, 'offset')} were left out. Search for a text to check them all.`] : [];
+    const gaps = [...this.#coverage.gaps, ...jumped, ...this.notes];
+    return { ...this.#coverage, complete: gaps.length === 0, gaps };
+  }
+
+  /**
+   * Has the same records, and goes on by itself in the same offsets and times.
+   * @param {() => void} onChange
+   */
+  copy(onChange) {
+    const copy = new Search(this.topic, this.query, onChange);
+    const { bounds, found, left, uncounted, skipped } = this;
+    Object.assign(copy, { bounds, found, left, uncounted, skipped, first: [...this.first], records: new Map(this.records) });
+    copy.state = this.state === 'ended' ? 'ended' : 'paused';
+    copy.#cursor = this.#cursor;
+    return copy;
+  }
+
+  /**
+   * As much of a record as the page can show.
+   * @param {Shown} record
+   * @returns {Promise<Shown>}
+   */
+  async shown(record) {
+    return ask(`${this.#pathOf(record)}?as=shown&topicId=${this.bounds?.topicId}`);
+  }
+
+  /**
+   * All bytes of a part.
+   * @param {Shown} record
+   * @param {string} part as the API names it
+   */
+  async bytes(record, part) {
+    return askBytes(`${this.#pathOf(record)}?part=${part}&topicId=${this.bounds?.topicId}`);
+  }
+
+  /** For the tail: asks until no outcome changes, so that no transaction is committed in only some of its records. */
+  async settle() {
+    do {
+      this.#rechecked.clear();
+    } while (await this.#recheck(Infinity, new AbortController().signal));
+  }
+
+  /**
+   * Begins, or goes on where it has paused.
+   * @param {number} wanted how many more records make it pause
+   */
+  async run(wanted = PAGE) {
     this.#abort = new AbortController();
     const { signal } = this.#abort;
     this.state = 'running';
     this.error = '';
     this.#onChange();
     try {
-      await (this.follows ? this.#follow(signal) : this.#findPage(signal));
+      await (this.follows ? this.#follow(signal) : this.#find(wanted, signal));
     } catch (failure) {
       if (signal.aborted) {
         return;
@@ -100,11 +150,22 @@ export class Search {
     this.#onChange();
   }
 
-  /** @param {AbortSignal} signal */
-  async #findPage(signal) {
-    const enough = this.found + PAGE;
+  /**
+   * @param {Shown} record
+   * @returns {`/api/records/${string}/${number}/${number}`}
+   */
+  #pathOf(record) {
+    return `/api/records/${encodeURIComponent(this.topic)}/${record.partition}/${record.offset}`;
+  }
+
+  /**
+   * @param {number} wanted
+   * @param {AbortSignal} signal
+   */
+  async #find(wanted, signal) {
+    const enough = this.found + wanted;
     do {
-      const step = await this.#step(enough - this.found, signal);
+      const step = await this.#step(Math.min(MAX_STEP, enough - this.found), signal);
       if (step.passed === 0 && step.waiting.length > 0) {
         await pause(signal);
       }
@@ -117,15 +178,15 @@ export class Search {
       await this.#beginTail(signal);
     }
     for (;;) {
-      const step = await this.#step(2 * PAGE, signal);
+      const step = await this.#step(MAX_STEP, signal);
       const isSwamped = !this.query.text && step.left > MAX_KEPT && step.waiting.length === 0;
       if (isSwamped) {
         this.jumped += step.left;
         await this.#beginTail(signal);
       }
-      if (isSwamped || step.records.length === 2 * PAGE || step.left === 0 || step.passed === 0 || document.hidden) {
+      if (isSwamped || step.records.length === MAX_STEP || step.left === 0 || step.passed === 0 || document.hidden) {
         await pause(signal);
-        await this.#recheck(signal);
+        await this.#recheck(MAX_RECHECKS, signal);
       }
     }
   }
@@ -152,16 +213,26 @@ export class Search {
   }
 
   /**
-   * A transaction is usually still open when the tail reads its records.
+   * A transaction is usually still open when the tail reads its records. Returns whether one has ended.
+   * @param {number} maxRequests the next call goes on from there
    * @param {AbortSignal} signal
    */
-  async #recheck(signal) {
-    const open = [...this.records.values()].filter((each) => each.transaction === 'OPEN' || each.transaction === 'UNKNOWN');
-    const firsts = open.filter((each) => each === open.find((other) => other.partition === each.partition));
-    for (const { partition, offset } of firsts.slice(0, MAX_RECHECKS)) {
-      const again = await this.#ask({ from: 'offset', at: `${offset}`, partitions: `${partition}`, limit: `${2 * PAGE}` }, signal);
-      this.#keep(again.records.filter((each) => this.records.has(placeOf(each))));
+  async #recheck(maxRequests, signal) {
+    let hasEnded = false;
+    for (let left = maxRequests; left > 0; left--) {
+      const [open] = [...this.records.values()].filter((each) => each.transaction === 'OPEN' && !this.#rechecked.has(placeOf(each)));
+      if (open === undefined) {
+        this.#rechecked.clear();
+        break;
+      }
+      const again = await this.#ask({ from: 'offset', at: `${open.offset}`, partitions: `${open.partition}`, limit: `${MAX_STEP}` }, signal);
+      const kept = again.records.filter((each) => this.records.get(placeOf(each))?.transaction === 'OPEN');
+      const ended = kept.filter((each) => each.transaction !== 'OPEN');
+      [open, ...kept].forEach((each) => this.#rechecked.add(placeOf(each)));
+      this.#keep(ended);
+      hasEnded ||= ended.length > 0;
     }
+    return hasEnded;
   }
 
   /**
@@ -174,9 +245,14 @@ export class Search {
     this.passed += step.passed;
     this.left = step.left;
     this.waiting = step.waiting;
-    for (const { partition, firstOffset, endOffset, reason } of step.skipped) {
-      this.skipped += endOffset - firstOffset;
-      this.#note(`Partition ${partition}, offsets ${number(firstOffset)} to ${number(endOffset - 1)} are skipped: ${reason}.`);
+    this.uncounted = step.uncounted;
+    this.bounds ??= step.bounds;
+    this.hint ||= step.note ?? '';
+    this.#coverage = step.coverage;
+    this.skipped += step.skipped.reduce((sum, each) => sum + each.endOffset - each.firstOffset, 0);
+    step.coverage.gaps.slice(step.coverage.gaps.length - step.skipped.length).forEach((gap) => this.#note(gap));
+    if (!this.follows) {
+      this.first.push(...step.records.slice(0, MAX_SAVED - this.first.length));
     }
     this.#keep(step.records);
     this.#onChange();
@@ -198,7 +274,8 @@ export class Search {
    * @returns {Promise<Step>}
    */
   async #ask(parameters, signal) {
-    const step = await ask(withQuery(`/api/records/${encodeURIComponent(this.topic)}`, { ...this.query, as: 'shown', ...parameters }), { signal });
+    const fixed = { ...this.query, as: 'shown', topicId: this.bounds?.topicId ?? this.query.topicId };
+    const step = await ask(withQuery(`/api/records/${encodeURIComponent(this.topic)}`, { ...fixed, ...parameters }), { signal });
     signal.throwIfAborted();
     return step;
   }

@@ -2,6 +2,8 @@
 
 export const OWN_ZONE = new Intl.DateTimeFormat().resolvedOptions().timeZone ?? 'UTC';
 
+const SHIFTS_MS = [-120, -60, -30, 30, 60, 120].map((minutes) => minutes * 60_000);
+
 export class Zone {
   #format;
 
@@ -9,11 +11,10 @@ export class Zone {
   constructor(name) {
     try {
       this.#format = formatIn(name);
-      this.name = name;
     } catch {
       this.#format = formatIn('UTC');
-      this.name = 'UTC';
     }
+    this.name = this.#format.resolvedOptions().timeZone;
   }
 
   /**
@@ -26,6 +27,18 @@ export class Zone {
     }
     const part = Object.fromEntries(this.#format.formatToParts(wallMs).map((each) => [each.type, each.value]));
     return `${part.year}-${part.month}-${part.day} ${part.hour}:${part.minute}:${part.second}.${part.fractionalSecond}`;
+  }
+
+  /**
+   * As a search reads it. A time that comes twice, because clocks are set back, gets its offset.
+   * @param {number} wallMs
+   */
+  typed(wallMs) {
+    const time = this.time(wallMs);
+    const offset = (/** @type {number} */ at) => new Intl.DateTimeFormat('en', { timeZone: this.name, timeZoneName: 'longOffset' })
+      .formatToParts(at).find((each) => each.type === 'timeZoneName')?.value;
+    const comesTwice = time !== `${wallMs}` && SHIFTS_MS.some((shift) => this.time(wallMs + shift) === time);
+    return time.replace(/\.000$/, '') + (comesTwice ? ` ${offset(wallMs)}` : '');
   }
 }
 

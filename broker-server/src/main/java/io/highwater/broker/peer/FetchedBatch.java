@@ -26,63 +26,67 @@ public record FetchedBatch(
         COMMITTED,
         ABORTED,
         OPEN,
-        /** It is open, or behind an open one, and the fetch has not reached its end. */
+        /** The fetch alone does not tell. A search then looks further, and never reports this. */
         UNKNOWN
     }
 
-    /** The whole batches of a response; {@code isStable} if that answers a fetch with read_committed. */
-    public static List<FetchedBatch> of(PartitionData data, boolean isStable) {
+    private record Marker(long offset, Outcome outcome) {}
+
+    /**
+     * The whole batches of a response.
+     *
+     * @param stableOffset the response lists the aborted transactions below it, and all others there are committed
+     * @param markersEndOffset above the stable offset, only the markers before this offset count
+     */
+    public static List<FetchedBatch> of(PartitionData data, long stableOffset, long markersEndOffset) {
         MemoryRecords records = (MemoryRecords) FetchResponse.recordsOrFail(data);
         List<RecordBatch> batches = new ArrayList<>();
         records.batches().forEach(batches::add);
-        Map<Long, Outcome> byProducer = isStable ? abortedAtEnd(data, batches) : openAtEnd(data, batches);
-        Outcome otherwise = isStable ? Outcome.COMMITTED : Outcome.UNKNOWN;
+        Map<Long, Marker> byProducer = abortedAtEnd(data, batches);
         // Backward, so that each marker comes before the batches that it decides.
         Collections.reverse(batches);
         List<FetchedBatch> all = new ArrayList<>();
         int position = records.validBytes();
         for (RecordBatch batch : batches) {
             if (batch.isControlBatch()) {
-                byProducer.put(batch.producerId(), ofMarker(batch));
+                byProducer.put(batch.producerId(), new Marker(batch.baseOffset(), ofMarker(batch)));
             }
+            Marker marker = byProducer.get(batch.producerId());
+            boolean isStable = batch.baseOffset() < stableOffset;
+            Outcome otherwise = isStable ? Outcome.COMMITTED : Outcome.UNKNOWN;
+            Outcome outcome =
+                    marker != null && (isStable || marker.offset < markersEndOffset) ? marker.outcome : otherwise;
             position -= batch.sizeInBytes();
             all.add(new FetchedBatch(
                     records.buffer().slice(position, batch.sizeInBytes()),
                     batch.nextOffset(),
-                    batch.isTransactional() ? byProducer.getOrDefault(batch.producerId(), otherwise) : null));
+                    batch.isTransactional() ? outcome : null));
         }
         Collections.reverse(all);
         return all;
     }
 
+    /** For the fields of its header. */
+    public RecordBatch header() {
+        return MemoryRecords.readableRecords(bytes).firstBatch();
+    }
+
     /** The producers of aborted transactions whose markers come after these batches. */
-    private static Map<Long, Outcome> abortedAtEnd(PartitionData data, List<RecordBatch> batches) {
+    private static Map<Long, Marker> abortedAtEnd(PartitionData data, List<RecordBatch> batches) {
         Map<Long, Long> lastMarkers = new HashMap<>();
         Map<Long, Long> lastRecords = new HashMap<>();
         batches.forEach(
                 each -> (each.isControlBatch() ? lastMarkers : lastRecords).put(each.producerId(), each.lastOffset()));
-        Map<Long, Outcome> aborted = new HashMap<>();
+        Map<Long, Marker> aborted = new HashMap<>();
         if (data.abortedTransactions() != null) {
             for (var each : data.abortedTransactions()) {
                 if (each.firstOffset() > lastMarkers.getOrDefault(each.producerId(), -1L)
                         && each.firstOffset() <= lastRecords.getOrDefault(each.producerId(), -1L)) {
-                    aborted.put(each.producerId(), Outcome.ABORTED);
+                    aborted.put(each.producerId(), new Marker(Long.MAX_VALUE, Outcome.ABORTED));
                 }
             }
         }
         return aborted;
-    }
-
-    /** The producers that cannot have a marker after these batches. */
-    private static Map<Long, Outcome> openAtEnd(PartitionData data, List<RecordBatch> batches) {
-        Map<Long, Outcome> open = new HashMap<>();
-        for (RecordBatch batch : batches) {
-            boolean reachesEnd = batches.get(batches.size() - 1).nextOffset() >= data.highWatermark();
-            if (batch.isTransactional() && (reachesEnd || batch.baseOffset() == data.lastStableOffset())) {
-                open.put(batch.producerId(), Outcome.OPEN);
-            }
-        }
-        return open;
     }
 
     /** Compaction empties a marker only when no record of its transaction is left. */

@@ -1,5 +1,6 @@
 package io.highwater.console.http;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.highwater.broker.observe.http.Answers;
 import io.highwater.broker.observe.http.BadRequestException;
 import io.highwater.broker.observe.http.ClientAccount;
@@ -8,6 +9,7 @@ import io.highwater.broker.observe.http.HttpRoutes;
 import io.highwater.broker.observe.http.JsonAnswers;
 import io.highwater.broker.observe.http.Route;
 import io.highwater.broker.observe.plugin.ConsoleContext;
+import io.highwater.broker.time.Clock;
 import io.highwater.console.records.PartName;
 import io.highwater.console.records.RecordQuery;
 import io.highwater.console.records.RecordSearches;
@@ -15,6 +17,7 @@ import io.highwater.console.records.SearchCursor;
 import io.highwater.console.records.SearchReport;
 import io.highwater.console.records.ShownRecord;
 import io.highwater.console.view.ClusterReport;
+import io.highwater.console.view.Coverage;
 import io.highwater.controlplane.TopicView;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.List;
@@ -33,13 +36,24 @@ public final class RecordsRoute implements HttpRoutes {
 
     /** The newest first; {@code error} says why some are missing. */
     private record Newest(
-            List<ShownRecord> records, @Nullable String error) {
+            List<ShownRecord> records, @Nullable String error, Coverage coverage) {
         static Newest of(SearchReport step) {
             String problem = step.firstProblem();
             boolean isCut =
                     problem == null && step.next() != null && step.records().size() < NEWEST;
-            return new Newest(
-                    step.records(), isCut ? "older records are beyond the limits of one step of a search" : problem);
+            if (isCut) {
+                String reason = "older records are beyond the limits of one step of a search";
+                return new Newest(
+                        step.records(), reason, Coverage.of(step.coverage().wallMs(), List.of("Some " + reason + ".")));
+            }
+            return new Newest(step.records(), problem, step.coverage());
+        }
+    }
+
+    private record One(@JsonUnwrapped ShownRecord record, Coverage coverage) {
+        static One of(ShownRecord record) {
+            List<String> gaps = record.lacksParts() ? List.of("The record is too large to be shown whole.") : List.of();
+            return new One(record, Coverage.of(Clock.SYSTEM.wallMs(), gaps));
         }
     }
 
@@ -71,15 +85,16 @@ public final class RecordsRoute implements HttpRoutes {
                         "text",
                         "in",
                         "limit",
-                        "cursor"),
-                Route.get(HttpRights.RECORDS + "TOPIC/NUMBER", this::newest),
-                Route.get(HttpRights.RECORDS + "TOPIC/NUMBER/OFFSET", this::one, "as", "part"));
+                        "cursor",
+                        "topicId"),
+                Route.get(HttpRights.RECORDS + "TOPIC/NUMBER", this::newest, "topicId"),
+                Route.get(HttpRights.RECORDS + "TOPIC/NUMBER/OFFSET", this::one, "as", "part", "topicId"));
     }
 
     private void search(HttpServerRequest request) throws BadRequestException {
         TopicView topic = topic(request);
-        RecordQuery query = SearchParameters.query(request, topic);
-        SearchCursor cursor = SearchParameters.cursor(request, topic, query);
+        SearchCursor cursor = SearchParameters.cursor(request, topic);
+        RecordQuery query = SearchParameters.query(request, topic, cursor);
         answer(request, (searches, isGone) -> searches.step(topic, query, cursor, isGone));
     }
 
@@ -101,7 +116,10 @@ public final class RecordsRoute implements HttpRoutes {
         long at = Long.parseLong(offset);
         PartName part = SearchParameters.part(request);
         if (part == null) {
-            answer(request, (searches, isGone) -> searches.record(topic, partition, at, isGone));
+            answer(
+                    request,
+                    (searches, isGone) ->
+                            searches.record(topic, partition, at, isGone).thenApply(One::of));
             return;
         }
         String file = topic.name() + "-" + partition + "-" + offset + (part.equals(PartName.VALUE) ? "" : "-" + part);
@@ -135,6 +153,8 @@ public final class RecordsRoute implements HttpRoutes {
         if (ClusterReport.isInternal(name)) {
             throw new BadRequestException(FORBIDDEN, "the records of Kafka's own topics are not shown");
         }
+        SearchParameters.requireSame(
+                topic, request.getParam("topicId", topic.id().toString()));
         return topic;
     }
 

@@ -1,6 +1,7 @@
 package io.highwater.console.http;
 
 import io.highwater.broker.observe.http.BadRequestException;
+import io.highwater.broker.time.Clock;
 import io.highwater.broker.time.TimeReader;
 import io.highwater.console.records.PartName;
 import io.highwater.console.records.RecordQuery;
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Reads and checks the parameters of a search for records. */
@@ -27,6 +29,10 @@ final class SearchParameters {
     private static final int CONFLICT = 409;
     private static final int DEFAULT_LIMIT = 50;
     private static final Pattern PARTITIONS = Pattern.compile("(\\d{1,9})(?:-(\\d{1,9}))?");
+
+    /** The names of zones, by their spelling in lower case. */
+    private static final Map<String, String> ZONES = ZoneId.getAvailableZoneIds().stream()
+            .collect(Collectors.toUnmodifiableMap(each -> each.toLowerCase(Locale.ROOT), each -> each));
 
     /** The values of {@code as}. */
     private enum Form {
@@ -42,7 +48,9 @@ final class SearchParameters {
 
     private SearchParameters() {}
 
-    static RecordQuery query(HttpServerRequest request, TopicView topic) throws BadRequestException {
+    /** A time such as "10 min ago" means the same in all steps, because the cursor has the time of the first. */
+    static RecordQuery query(HttpServerRequest request, TopicView topic, @Nullable SearchCursor cursor)
+            throws BadRequestException {
         int highest = topic.partitions().size() - 1;
         Matcher range = PARTITIONS.matcher(request.getParam("partitions", "0-" + highest));
         if (!range.matches()) {
@@ -62,7 +70,14 @@ final class SearchParameters {
         }
         Origin origin = choice(request, "from", Origin.END);
         int limit = (int) ApiRoutes.number(request, "limit", DEFAULT_LIMIT, 1, RecordQuery.MAX_LIMIT);
-        return new RecordQuery(first, last, origin, at(request, origin), wanted(request, origin), limit);
+        if (cursor != null
+                && cursor.ranges().stream().anyMatch(each -> each.partition() < first || each.partition() > last)) {
+            throw new BadRequestException(BAD_REQUEST, "the cursor is of a search in other partitions");
+        }
+        long beganMs = cursor == null ? Clock.SYSTEM.wallMs() : cursor.beganMs();
+        long at = at(request, origin, beganMs);
+        var wanted = wanted(request, origin == Origin.TIME ? at : Long.MIN_VALUE, beganMs);
+        return new RecordQuery(first, last, origin, at, wanted, limit, beganMs);
     }
 
     /** The part of one record that is wanted as a file; null for the whole record as the page shows it. */
@@ -71,7 +86,7 @@ final class SearchParameters {
         if (choice(request, "as", Form.STORED) == Form.STORED) {
             return PartName.parse(name == null ? "value" : name)
                     .orElseThrow(() -> new BadRequestException(
-                            BAD_REQUEST, "part=" + name + " is not key, value, or header-0 to header-9999"));
+                            BAD_REQUEST, "part=" + name + " is not key, value, record, or header-0 to header-9999"));
         }
         if (name != null) {
             throw new BadRequestException(BAD_REQUEST, "as=shown has all parts, so it takes no part");
@@ -79,13 +94,13 @@ final class SearchParameters {
         return null;
     }
 
-    private static long at(HttpServerRequest request, Origin origin) throws BadRequestException {
+    private static long at(HttpServerRequest request, Origin origin, long nowMs) throws BadRequestException {
         long at = ApiRoutes.number(request, "at", -1, 0, Long.MAX_VALUE);
         if (request.getParam("since") != null) {
             if (origin != Origin.TIME || at >= 0) {
                 throw new BadRequestException(BAD_REQUEST, "since needs from=time, and takes the place of at");
             }
-            return Math.max(0, timeMs(request, "since", TimeReader::begin));
+            return Math.max(0, timeMs(request, "since", nowMs, TimeReader::begin));
         }
         if ((origin == Origin.OFFSET || origin == Origin.TIME) != (at >= 0)) {
             throw new BadRequestException(
@@ -94,17 +109,20 @@ final class SearchParameters {
         return at;
     }
 
-    private static RecordQuery.Wanted wanted(HttpServerRequest request, Origin origin) throws BadRequestException {
+    private static RecordQuery.Wanted wanted(HttpServerRequest request, long sinceMs, long nowMs)
+            throws BadRequestException {
         String text = request.getParam("text", "");
         if (text.length() > RecordQuery.MAX_TEXT_CHARS) {
             throw new BadRequestException(
                     BAD_REQUEST, "the text has over " + RecordQuery.MAX_TEXT_CHARS + " characters");
         }
-        long untilMs = request.getParam("until") == null ? Long.MAX_VALUE : timeMs(request, "until", TimeReader::end);
-        if (origin == Origin.TIME && untilMs < at(request, origin)) {
+        long untilMs =
+                request.getParam("until") == null ? Long.MAX_VALUE : timeMs(request, "until", nowMs, TimeReader::end);
+        if (untilMs < sinceMs) {
             throw new BadRequestException(BAD_REQUEST, "the search would end before the time at which it begins");
         }
-        return new RecordQuery.Wanted(text, choice(request, "in", RecordQuery.Scope.ALL), matching(request), untilMs);
+        return new RecordQuery.Wanted(
+                text, choice(request, "in", RecordQuery.Scope.ALL), matching(request), sinceMs, untilMs);
     }
 
     private static RecordQuery.Matching matching(HttpServerRequest request) throws BadRequestException {
@@ -120,9 +138,9 @@ final class SearchParameters {
     }
 
     private static long timeMs(
-            HttpServerRequest request, String parameter, BiFunction<TimeReader, String, Instant> reading)
+            HttpServerRequest request, String parameter, long nowMs, BiFunction<TimeReader, String, Instant> reading)
             throws BadRequestException {
-        TimeReader reader = new TimeReader(zone(request), Instant.now());
+        TimeReader reader = new TimeReader(zone(request), Instant.ofEpochMilli(nowMs));
         String text = String.valueOf(request.getParam(parameter));
         try {
             return reading.apply(reader, text).toEpochMilli();
@@ -133,16 +151,18 @@ final class SearchParameters {
 
     private static @Nullable ZoneId zone(HttpServerRequest request) throws BadRequestException {
         String name = request.getParam("zone");
+        if (name == null) {
+            return null;
+        }
         try {
-            return name == null ? null : ZoneId.of(name);
+            return ZoneId.of(ZONES.getOrDefault(name.toLowerCase(Locale.ROOT), name.toUpperCase(Locale.ROOT)));
         } catch (DateTimeException e) {
             throw new BadRequestException(BAD_REQUEST, "zone=" + name + " is no name such as UTC or Europe/Berlin");
         }
     }
 
     /** Null for a first step. */
-    static @Nullable SearchCursor cursor(HttpServerRequest request, TopicView topic, RecordQuery query)
-            throws BadRequestException {
+    static @Nullable SearchCursor cursor(HttpServerRequest request, TopicView topic) throws BadRequestException {
         String text = request.getParam("cursor");
         if (text == null) {
             return null;
@@ -153,16 +173,15 @@ final class SearchParameters {
         } catch (IllegalArgumentException e) {
             throw new BadRequestException(BAD_REQUEST, "the cursor is not the \"next\" of an earlier answer");
         }
-        if (!cursor.topicId().equals(topic.id())) {
+        requireSame(topic, cursor.topicId().toString());
+        return cursor;
+    }
+
+    static void requireSame(TopicView topic, String topicId) throws BadRequestException {
+        if (!topicId.equals(topic.id().toString())) {
             throw new BadRequestException(
                     CONFLICT, "the search began in another topic, or this one was deleted and created again");
         }
-        if (cursor.ranges().stream()
-                .anyMatch(each ->
-                        each.partition() < query.firstPartition() || each.partition() > query.lastPartition())) {
-            throw new BadRequestException(BAD_REQUEST, "the cursor is of a search in other partitions");
-        }
-        return cursor;
     }
 
     private static <E extends Enum<E>> E choice(HttpServerRequest request, String parameter, E otherwise)

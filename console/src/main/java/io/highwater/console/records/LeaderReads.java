@@ -7,6 +7,8 @@ import io.highwater.coordination.history.Phrases;
 import io.highwater.wire.frame.FrameException;
 import io.vertx.core.Future;
 import java.io.IOException;
+import java.net.SocketException;
+import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
@@ -19,8 +21,11 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.DescribeProducersRequestData;
+import org.apache.kafka.common.message.DescribeProducersResponseData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
@@ -56,11 +61,14 @@ final class LeaderReads {
         }
     }
 
-    private record Listing(int leader, long timestamp) {}
+    private record Listing(int leader, long timestamp, IsolationLevel isolation) {}
 
     private final Sender sender;
     private final List<PartitionView> partitions;
     private final Map<Listing, Map<TopicPartition, ListOffsetsPartitionResponse>> listed = new HashMap<>();
+
+    /** The first offset of each open transaction, by partition and producer. */
+    private final Map<Integer, Map<Long, Long>> open = new HashMap<>();
 
     /** A broker that has failed is not asked again in this step. */
     private final Map<Integer, IOException> failed = new HashMap<>();
@@ -76,14 +84,30 @@ final class LeaderReads {
 
     /** The answer of ListOffsets: -1 if no record is as new as that. */
     long offset(PartitionView partition, long timestamp) throws IOException {
-        int leader = partition.leader();
-        var found = listed.get(new Listing(leader, timestamp));
+        return offset(partition, new Listing(partition.leader(), timestamp, IsolationLevel.READ_UNCOMMITTED));
+    }
+
+    /** It is not newer than the high watermark that {@link #offset} gives afterwards. */
+    long lastStableOffset(PartitionView partition) throws IOException {
+        long latest = ListOffsetsRequest.LATEST_TIMESTAMP;
+        var stable = new Listing(partition.leader(), latest, IsolationLevel.READ_COMMITTED);
+        if (!listed.containsKey(stable)) {
+            listed.remove(new Listing(partition.leader(), latest, IsolationLevel.READ_UNCOMMITTED));
+        }
+        return offset(partition, stable);
+    }
+
+    private long offset(PartitionView partition, Listing listing) throws IOException {
+        int leader = listing.leader;
+        var found = listed.get(listing);
         if (found == null) {
             Map<TopicPartition, Integer> led = partitions.stream()
                     .filter(each -> each.leader() == leader)
                     .collect(Collectors.toMap(PartitionView::topicPartition, each -> -1));
-            found = ask(leader, PeerRequest.listOffsets(ListOffsetsRequest.CONSUMER_REPLICA_ID, led, timestamp));
-            listed.put(new Listing(leader, timestamp), found);
+            var request = PeerRequest.listOffsets(ListOffsetsRequest.CONSUMER_REPLICA_ID, led, listing.timestamp);
+            ((ListOffsetsRequestData) request.body()).setIsolationLevel(listing.isolation.id());
+            found = ask(leader, request);
+            listed.put(listing, found);
         }
         ListOffsetsPartitionResponse one = found.get(partition.topicPartition());
         if (one == null) {
@@ -93,13 +117,41 @@ final class LeaderReads {
         return one.offset();
     }
 
+    /** Whether the leader says that the transaction of this record is open. */
+    boolean isOpen(PartitionView partition, long producerId, long offset) throws IOException {
+        Map<Long, Long> firstOffsets = open.get(partition.index());
+        if (firstOffsets == null) {
+            firstOffsets = openTransactions(partition);
+            open.put(partition.index(), firstOffsets);
+        }
+        return firstOffsets.getOrDefault(producerId, Long.MAX_VALUE) <= offset;
+    }
+
+    private Map<Long, Long> openTransactions(PartitionView partition) throws IOException {
+        var body = new DescribeProducersRequestData();
+        body.topics()
+                .add(new DescribeProducersRequestData.TopicRequest()
+                        .setName(partition.topic())
+                        .setPartitionIndexes(List.of(partition.index())));
+        try {
+            return ask(partition.leader(), PeerRequest.of(body, DescribeProducersResponseData.class)).topics().stream()
+                    .flatMap(topic -> topic.partitions().stream())
+                    .flatMap(one -> one.activeProducers().stream())
+                    .filter(each -> each.currentTxnStartOffset() >= 0)
+                    .collect(Collectors.toMap(each -> each.producerId(), each -> each.currentTxnStartOffset()));
+        } catch (LargeBatchException tooManyProducers) {
+            return Map.of(); // the log tells the same, more slowly
+        }
+    }
+
     /** At least one batch, from an offset below the high watermark. They are valid until the next fetch. */
-    List<FetchedBatch> fetch(PartitionView partition, long offset) throws IOException {
+    List<FetchedBatch> fetch(PartitionView partition, long offset, SearchCursor.Moment moment) throws IOException {
         // Only read_committed gets the list of aborted transactions, but it ends at the first open one.
-        PartitionData data = fetch(partition, offset, IsolationLevel.READ_COMMITTED);
-        boolean isStable = offset < data.lastStableOffset();
-        List<FetchedBatch> batches =
-                FetchedBatch.of(isStable ? data : fetch(partition, offset, IsolationLevel.READ_UNCOMMITTED), isStable);
+        PartitionData data =
+                offset < moment.stableOffset() ? fetch(partition, offset, IsolationLevel.READ_COMMITTED) : null;
+        List<FetchedBatch> batches = data != null && offset < data.lastStableOffset()
+                ? FetchedBatch.of(data, moment.stableOffset(), moment.highWatermark())
+                : FetchedBatch.of(fetch(partition, offset, IsolationLevel.READ_UNCOMMITTED), 0, moment.highWatermark());
         if (batches.isEmpty() || batches.get(batches.size() - 1).endOffset() <= offset) {
             throw problem(partition.leader(), "it has sent nothing from offset " + offset + " on");
         }
@@ -137,7 +189,7 @@ final class LeaderReads {
             if (cause.getCause() instanceof FrameException frame && frame.reason() == FrameException.Reason.TOO_LONG) {
                 throw new LargeBatchException();
             }
-            failure = problem(broker, String.valueOf(cause.getMessage()));
+            failure = problem(broker, reason(cause));
         } catch (TimeoutException e) {
             failure = problem(broker, "it has not answered within " + MAX_WAIT_SECONDS + " s");
         } catch (InterruptedException e) {
@@ -147,6 +199,15 @@ final class LeaderReads {
         buffer = new FetchBuffer(); // a late response may still fill the old one
         failed.put(broker, failure);
         throw failure;
+    }
+
+    /** In place of the names of system calls. */
+    private static String reason(Throwable failure) {
+        String message = String.valueOf(failure.getMessage());
+        boolean isOfSocket = failure.getCause() instanceof SocketException
+                || failure.getCause() instanceof UnknownHostException
+                || message.contains("(..) failed");
+        return isOfSocket ? "it is down, or cannot be reached" : message;
     }
 
     private static void check(int broker, short errorCode) throws IOException {

@@ -50,7 +50,8 @@ final class PartFinder implements RecordPreviews.Finder {
                 Spacing.JSON,
                 typed.stream()
                         .flatMap(each -> Stream.of(each, PartText.respelled(each), PartText.inJson(each)))
-                        .map(PartText::visible));
+                        // Whether a joiner is escaped depends on its neighbours, which the text may lack.
+                        .flatMap(each -> Stream.of(PartText.visible(each), each)));
         inHex = spellings(Spacing.RUNS, asHex(text));
     }
 

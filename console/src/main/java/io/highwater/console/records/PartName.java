@@ -10,9 +10,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The key of a record, its value, or the value of one of its headers.
  *
+ * @param field null for all parts together, as the log has them
  * @param header its index; -1 for the key and the value
  */
-public record PartName(Field field, int header) {
+public record PartName(@Nullable Field field, int header) {
     public static final PartName VALUE = new PartName(Field.VALUE, -1);
 
     private static final String HEADER = "header-";
@@ -25,6 +26,7 @@ public record PartName(Field field, int header) {
         return Optional.ofNullable(
                 switch (text) {
                     case "key" -> new PartName(Field.KEY, -1);
+                    case "record" -> new PartName(null, -1);
                     case "value" -> VALUE;
                     default -> null;
                 });
@@ -32,6 +34,9 @@ public record PartName(Field field, int header) {
 
     /** Keeps so much of this part, and little of the others. */
     Limits limits(int maxBytes) {
+        if (field == null) {
+            return new Limits(0, maxBytes, 0, 0, true);
+        }
         return new Limits(
                 field == Field.KEY ? maxBytes : 0,
                 field == Field.VALUE ? maxBytes : 0,
@@ -40,7 +45,7 @@ public record PartName(Field field, int header) {
     }
 
     RecordPreview.@Nullable Part in(RecordPreview record) {
-        return switch (field) {
+        return switch (field == null ? Field.VALUE : field) {
             case KEY -> record.key();
             case VALUE -> record.value();
             case HEADER ->
@@ -51,6 +56,9 @@ public record PartName(Field field, int header) {
     /** Such as {@code key} or {@code header-0}. */
     @Override
     public String toString() {
+        if (field == null) {
+            return "record";
+        }
         return field == Field.HEADER ? HEADER + header : field.name().toLowerCase(Locale.ROOT);
     }
 }

@@ -5,10 +5,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.highwater.storage.validation.RecordPreview.Part;
 import io.highwater.storage.validation.RecordPreviews;
+import java.lang.Character.UnicodeScript;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharsetDecoder;
+import java.util.EnumSet;
 import java.util.HexFormat;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.regex.Pattern;
 
@@ -30,6 +33,21 @@ final class PartText {
 
     private static final String LETTERS = "\"\\bfnrt";
     private static final int LONG_ESCAPE_CHARS = 6;
+
+    private static final int FIRST_RIGHT_TO_LEFT = 0x590;
+    private static final int BYTE_ORDER_MARK = 0xfeff;
+    private static final String DIRECTION_MARKS = "\u200e\u200f\u061c";
+
+    /** In these, a character that cannot be seen is not spelling, but a reason why two keys differ. */
+    private static final Set<UnicodeScript> UNSHAPED = EnumSet.of(
+            UnicodeScript.COMMON,
+            UnicodeScript.LATIN,
+            UnicodeScript.GREEK,
+            UnicodeScript.CYRILLIC,
+            UnicodeScript.HAN,
+            UnicodeScript.HIRAGANA,
+            UnicodeScript.KATAKANA,
+            UnicodeScript.HANGUL);
 
     private PartText() {}
 
@@ -89,18 +107,32 @@ final class PartText {
         return text.flip().toString();
     }
 
-    /** Keeps line breaks and tabs, and writes other characters that cannot be seen by their numbers, as JSON does. */
+    /**
+     * Keeps line breaks, tabs and what a script or an emoji needs for its spelling. Writes other characters that cannot be
+     * seen by their numbers, as JSON does.
+     */
     static String visible(String text) {
         StringBuilder shown = new StringBuilder(text.length());
-        text.codePoints().forEach(each -> {
+        boolean keepsMarks = DIRECTION_MARKS.chars().anyMatch(mark -> text.indexOf(mark) >= 0)
+                && text.chars().anyMatch(PartText::isRightToLeft);
+        int previous = ' ';
+        for (int at = 0; at < text.length(); ) {
+            int each = text.codePointAt(at);
+            at += Character.charCount(each);
             if (isLayout(each) || !isInvisible(each)) {
                 shown.appendCodePoint(each);
-                return;
+                previous = each;
+            } else if ((keepsMarks && DIRECTION_MARKS.indexOf(each) >= 0)
+                    || (maySpell(each)
+                            && (isShaped(previous) || (at < text.length() && isShaped(text.codePointAt(at)))))) {
+                shown.appendCodePoint(each);
+            } else {
+                for (char unit : Character.toChars(each)) {
+                    shown.append("\\u").append(HexFormat.of().toHexDigits(unit));
+                }
+                previous = ' ';
             }
-            for (char unit : Character.toChars(each)) {
-                shown.append("\\u").append(HexFormat.of().toHexDigits(unit));
-            }
-        });
+        }
         return shown.toString();
     }
 
@@ -144,6 +176,34 @@ final class PartText {
 
     private static boolean isLayout(int character) {
         return character == '\n' || character == '\r' || character == '\t';
+    }
+
+    /** A joiner, for example. Not what changes the direction of the text after it. */
+    private static boolean maySpell(int character) {
+        return Character.getType(character) == Character.FORMAT
+                && character != BYTE_ORDER_MARK
+                && DIRECTION_MARKS.indexOf(character) < 0
+                && Character.getDirectionality(character) < Character.DIRECTIONALITY_LEFT_TO_RIGHT_EMBEDDING;
+    }
+
+    /** Whether it is an emoji, or of a script in which joiners belong to the spelling. */
+    private static boolean isShaped(int character) {
+        if (character < FIRST_RIGHT_TO_LEFT || isInvisible(character)) {
+            return false;
+        }
+        int type = Character.getType(character);
+        return type == Character.OTHER_SYMBOL
+                || type == Character.MODIFIER_SYMBOL
+                || !UNSHAPED.contains(UnicodeScript.of(character));
+    }
+
+    private static boolean isRightToLeft(int character) {
+        if (character < FIRST_RIGHT_TO_LEFT || !Character.isLetter(character)) {
+            return false;
+        }
+        byte direction = Character.getDirectionality(character);
+        return direction == Character.DIRECTIONALITY_RIGHT_TO_LEFT
+                || direction == Character.DIRECTIONALITY_RIGHT_TO_LEFT_ARABIC;
     }
 
     private static boolean isInvisible(int character) {

@@ -34,6 +34,13 @@ final class PartitionScan {
 
     private long endOffset;
     private int window;
+    private SearchCursor.Moment moment;
+
+    /** As the leader has listed it in this step; -1 before. */
+    private long highWatermark = -1;
+
+    /** Of the last fetch. */
+    private long fetchedEndOffset;
 
     private long leftAtFirst;
     private long fetchedBytes;
@@ -51,6 +58,7 @@ final class PartitionScan {
         this.fromOffset = range.fromOffset();
         this.endOffset = range.endOffset();
         this.window = range.window();
+        this.moment = range.moment();
         this.leftAtFirst = left();
     }
 
@@ -85,11 +93,25 @@ final class PartitionScan {
     }
 
     SearchCursor.Range range() {
-        return new SearchCursor.Range(partition.index(), fromOffset, endOffset, window);
+        return new SearchCursor.Range(partition.index(), fromOffset, endOffset, window, moment);
+    }
+
+    /** Whether the leader has said which offsets the search covers. */
+    boolean hasBegun() {
+        return fromOffset >= 0;
+    }
+
+    /** After {@link #read}: markers from here on do not count for this search. */
+    long markersEndOffset() {
+        return Math.min(highWatermark, moment.highWatermark());
+    }
+
+    long highWatermark() {
+        return highWatermark;
     }
 
     boolean hasEnded() {
-        return fromOffset >= 0 && left() == 0 && query.origin() != RecordQuery.Origin.NOW;
+        return hasBegun() && left() == 0 && query.origin() != RecordQuery.Origin.NOW;
     }
 
     long left() {
@@ -107,8 +129,11 @@ final class PartitionScan {
 
     private void fitToLog() throws IOException {
         long logStart = leaders.offset(partition, ListOffsetsRequest.EARLIEST_TIMESTAMP);
-        long highWatermark = leaders.offset(partition, ListOffsetsRequest.LATEST_TIMESTAMP);
-        if (fromOffset < 0) {
+        long stableOffset = hasBegun() || query.origin() == RecordQuery.Origin.NOW
+                ? Long.MAX_VALUE
+                : leaders.lastStableOffset(partition);
+        highWatermark = leaders.offset(partition, ListOffsetsRequest.LATEST_TIMESTAMP);
+        if (!hasBegun()) {
             long first = switch (query.origin()) {
                 case START, END -> logStart;
                 case OFFSET -> query.at();
@@ -117,6 +142,9 @@ final class PartitionScan {
             };
             fromOffset = first < 0 ? highWatermark : first;
             endOffset = highWatermark;
+            moment = stableOffset < highWatermark
+                    ? new SearchCursor.Moment(stableOffset, highWatermark)
+                    : SearchCursor.Moment.ANY;
         }
         if (endOffset > highWatermark) {
             skip(highWatermark, endOffset, "the log was truncated");
@@ -130,7 +158,7 @@ final class PartitionScan {
     private void fetchForward(List<FoundRecord> found, BooleanSupplier isDone) throws IOException {
         List<FetchedBatch> batches;
         try {
-            batches = leaders.fetch(partition, fromOffset);
+            batches = fetch(fromOffset);
         } catch (LeaderReads.LargeBatchException e) {
             // Where the batch ends is not known.
             skip(fromOffset, fromOffset + 1, String.valueOf(e.getMessage()));
@@ -151,7 +179,7 @@ final class PartitionScan {
         long first = endOffset - offsets;
         List<FetchedBatch> batches;
         try {
-            batches = leaders.fetch(partition, first);
+            batches = fetch(first);
         } catch (LeaderReads.LargeBatchException e) {
             if (offsets == 1) {
                 skip(first, endOffset, String.valueOf(e.getMessage()));
@@ -182,6 +210,12 @@ final class PartitionScan {
         window = (int) Math.max(1, (endBefore - endOffset) * growth);
     }
 
+    private List<FetchedBatch> fetch(long offset) throws IOException {
+        List<FetchedBatch> batches = leaders.fetch(partition, offset, moment);
+        fetchedEndOffset = batches.get(batches.size() - 1).endOffset();
+        return batches;
+    }
+
     private void scanBackward(FetchedBatch batch, long begin, List<FoundRecord> found) {
         int room = query.limit() - found.size();
         ArrayDeque<FoundRecord> newest = new ArrayDeque<>();
@@ -206,7 +240,12 @@ final class PartitionScan {
                     batch.bytes(),
                     begin,
                     end,
-                    match -> wantsMore.test(new FoundRecord(partition.index(), match, batch.outcome())));
+                    match -> wantsMore.test(new FoundRecord(
+                            partition.index(),
+                            match,
+                            batch.outcome(),
+                            batch.header().producerId(),
+                            Math.min(fetchedEndOffset, moment.highWatermark()))));
         } catch (IOException | RuntimeException e) {
             skip(begin, end, Phrases.cut(String.valueOf(e.getMessage())));
         }

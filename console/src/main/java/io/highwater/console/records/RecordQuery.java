@@ -10,8 +10,10 @@ import java.util.Set;
  * @param lastPartition inclusive; may be beyond those of the topic
  * @param at the offset or the time, if the origin needs one
  * @param limit how many records one step returns at most
+ * @param beganMs when its first step was asked for
  */
-public record RecordQuery(int firstPartition, int lastPartition, Origin origin, long at, Wanted wanted, int limit) {
+public record RecordQuery(
+        int firstPartition, int lastPartition, Origin origin, long at, Wanted wanted, int limit, long beganMs) {
     /** With so many, the cursor still fits into a request line. */
     public static final int MAX_PARTITIONS = 1_000;
 
@@ -55,11 +57,12 @@ public record RecordQuery(int firstPartition, int lastPartition, Origin origin, 
      * Which records match.
      *
      * @param text what a record must contain; empty for all records
+     * @param sinceMs the earliest timestamp
      * @param untilMs the latest timestamp
      */
-    public record Wanted(String text, Scope scope, Matching matching, long untilMs) {
+    public record Wanted(String text, Scope scope, Matching matching, long sinceMs, long untilMs) {
         RecordPreviews.Filter asFilter() {
-            return new RecordPreviews.Filter(text.isEmpty() ? null : finder(), scope.fields(), untilMs);
+            return new RecordPreviews.Filter(text.isEmpty() ? null : finder(), scope.fields(), sinceMs, untilMs);
         }
 
         private RecordPreviews.Finder finder() {
@@ -70,7 +73,13 @@ public record RecordQuery(int firstPartition, int lastPartition, Origin origin, 
     /** For any records of one partition. */
     public static RecordQuery of(int partition, Origin origin, long at, int limit) {
         return new RecordQuery(
-                partition, partition, origin, at, new Wanted("", Scope.ALL, Matching.STORED, Long.MAX_VALUE), limit);
+                partition,
+                partition,
+                origin,
+                at,
+                new Wanted("", Scope.ALL, Matching.STORED, Long.MIN_VALUE, Long.MAX_VALUE),
+                limit,
+                0);
     }
 
     boolean isBackward() {

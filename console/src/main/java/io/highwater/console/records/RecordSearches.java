@@ -48,6 +48,8 @@ public final class RecordSearches implements AutoCloseable {
     /** Used by that thread. */
     private final LeaderReads.Sender sender;
 
+    private final KnownMarkers markers = new KnownMarkers();
+
     /** Starts no thread yet. The responses of {@code peers} are limited to {@link #maxBatchBytes}. */
     public RecordSearches(PeerRequests peers) {
         this.peers = peers;
@@ -69,8 +71,9 @@ public final class RecordSearches implements AutoCloseable {
             TopicView topic, RecordQuery query, @Nullable SearchCursor cursor, BooleanSupplier isGone) {
         return submit(isGone, isLate -> {
             var step = new SearchStep(sender, topic, query, cursor, PREVIEW);
-            var unused = step.run(isLate);
-            return step.report();
+            long wallMs = Clock.SYSTEM.wallMs();
+            var unused = step.run(markers, isLate);
+            return step.report(wallMs);
         });
     }
 
@@ -78,15 +81,18 @@ public final class RecordSearches implements AutoCloseable {
     public CompletionStage<ShownRecord> record(TopicView topic, int partition, long offset, BooleanSupplier isGone) {
         return submit(
                 isGone,
-                isLate -> ShownRecord.of(read(topic, partition, offset, WHOLE, isLate), RecordQuery.Matching.SHOWN));
+                isLate -> ShownRecord.of(
+                        read(topic, partition, offset, WHOLE, step -> step.run(markers, isLate)),
+                        RecordQuery.Matching.SHOWN));
     }
 
     /** All bytes of one part of a record. Fails in the same way. */
     public CompletionStage<ByteBuffer> bytes(
             TopicView topic, int partition, long offset, PartName name, BooleanSupplier isGone) {
         return submit(isGone, isLate -> {
-            RecordPreview.Part part = name.in(read(topic, partition, offset, name.limits(maxBatchBytes()), isLate)
-                    .preview());
+            RecordPreview.Part part =
+                    name.in(read(topic, partition, offset, name.limits(maxBatchBytes()), step -> step.find(isLate))
+                            .preview());
             if (part == null) {
                 throw refusal(NOT_FOUND, "the " + name + " at offset " + offset + " is null");
             }
@@ -99,13 +105,14 @@ public final class RecordSearches implements AutoCloseable {
         });
     }
 
-    private FoundRecord read(TopicView topic, int partition, long offset, Limits limits, BooleanSupplier isLate) {
-        var only = new SearchCursor(topic.id(), List.of(new SearchCursor.Range(partition, offset, offset + 1, 1)));
+    private FoundRecord read(
+            TopicView topic, int partition, long offset, Limits limits, Function<SearchStep, List<FoundRecord>> run) {
+        var only = new SearchCursor(topic.id(), 0, List.of(new SearchCursor.Range(partition, offset, offset + 1, 1)));
         var step =
                 new SearchStep(sender, topic, RecordQuery.of(partition, RecordQuery.Origin.START, 0, 1), only, limits);
-        List<FoundRecord> found = step.run(isLate);
+        List<FoundRecord> found = run.apply(step);
         if (found.isEmpty()) {
-            throw whyNone(step.report(), offset);
+            throw whyNone(step.report(0), offset);
         }
         return found.get(0);
     }

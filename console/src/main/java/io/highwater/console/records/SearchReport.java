@@ -1,6 +1,12 @@
 package io.highwater.console.records;
 
+import io.highwater.console.view.Coverage;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -10,20 +16,40 @@ import org.jspecify.annotations.Nullable;
  * @param records in the direction of the search: by offset within a partition, and by time between partitions
  * @param next the cursor of the next step; null if the search has ended
  * @param passed how many offsets this step has moved on
- * @param left how many offsets remain, as far as their leaders have answered
+ * @param left how many offsets remain, without those of the uncounted partitions
+ * @param uncounted how many partitions have not been reached in any step, so that their size is unknown
+ * @param note why an offset that was asked for gives no records in some partitions; null if there is no such reason
+ * @param coverage of this step. Its last gaps are those of {@code skipped}, one for each
  */
 public record SearchReport(
         List<ShownRecord> records,
         @Nullable String next,
         long passed,
         long left,
+        int uncounted,
         List<Waiting> waiting,
-        List<Skipped> skipped) {
+        List<Skipped> skipped,
+        @Nullable String note,
+        Bounds bounds,
+        Coverage coverage) {
+    private static final int MAX_NAMED = 8;
+
     /** A partition that could not be read now. The next step tries again. */
     public record Waiting(int partition, String reason) {}
 
     /** Offsets that the search has passed without reading them; {@code endOffset} is exclusive. */
     public record Skipped(int partition, long firstOffset, long endOffset, String reason) {}
+
+    /**
+     * What the parameters mean, in all steps. Both times are inclusive, and null if none was given.
+     *
+     * @param partitions how many the search covers
+     */
+    public record Bounds(
+            String topicId,
+            int partitions,
+            @Nullable Long sinceMs,
+            @Nullable Long untilMs) {}
 
     /** One reason why records are missing; null if there is none. */
     public @Nullable String firstProblem() {
@@ -34,5 +60,35 @@ public record SearchReport(
                                         + " are skipped: " + each.reason))
                 .findFirst()
                 .orElse(null);
+    }
+
+    static List<String> gaps(List<Waiting> waiting, List<Skipped> skipped) {
+        Map<String, List<Integer>> byReason = new LinkedHashMap<>();
+        waiting.forEach(each -> byReason.computeIfAbsent(each.reason, reason -> new ArrayList<>())
+                .add(each.partition));
+        return Stream.concat(
+                        byReason.entrySet().stream()
+                                .limit(MAX_NAMED)
+                                .map(each -> "Still to be read: " + named(each.getValue()) + ", because "
+                                        + each.getKey() + "."),
+                        skipped.stream()
+                                .map(each -> String.format(
+                                        Locale.ROOT,
+                                        "Partition %d, offsets %,d to %,d are skipped: %s.",
+                                        each.partition,
+                                        each.firstOffset,
+                                        each.endOffset - 1,
+                                        each.reason)))
+                .toList();
+    }
+
+    /** Such as "partitions 1, 2" or "12 partitions". */
+    static String named(List<Integer> partitions) {
+        return partitions.size() > MAX_NAMED
+                ? partitions.size() + " partitions"
+                : partitions.stream()
+                        .sorted()
+                        .map(String::valueOf)
+                        .collect(Collectors.joining(", ", partitions.size() > 1 ? "partitions " : "partition ", ""));
     }
 }

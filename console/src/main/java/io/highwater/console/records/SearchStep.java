@@ -1,17 +1,22 @@
 package io.highwater.console.records;
 
+import io.highwater.broker.peer.FetchedBatch.Outcome;
 import io.highwater.console.records.SearchCursor.Range;
+import io.highwater.console.view.Coverage;
 import io.highwater.controlplane.TopicView;
 import io.highwater.storage.validation.RecordPreviews;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.KafkaException;
@@ -26,6 +31,7 @@ final class SearchStep {
     private final RecordQuery query;
     private final Map<Integer, PartitionScan> scans = new LinkedHashMap<>();
     private final List<SearchReport.Waiting> waiting = new ArrayList<>();
+    private final LeaderReads leaders;
     private List<FoundRecord> found = List.of();
 
     /** How many partitions have had their turn. The others come first in the next step. */
@@ -47,20 +53,43 @@ final class SearchStep {
         if (cursor == null || query.origin() == RecordQuery.Origin.NOW) {
             // A partition that is added while the tail is followed is read from its start.
             long offset = cursor == null ? -1 : 0;
-            IntStream.rangeClosed(
-                            query.firstPartition(),
-                            Math.min(query.lastPartition(), topic.partitions().size() - 1))
+            IntStream.rangeClosed(query.firstPartition(), lastPartition())
                     .forEach(index -> ranges.putIfAbsent(index, new Range(index, offset, offset, query.limit())));
         }
-        var leaders = new LeaderReads(
+        leaders = new LeaderReads(
                 sender, ranges.keySet().stream().map(topic.partitions()::get).toList());
         var previews = new RecordPreviews(query.wanted().asFilter(), limits);
         ranges.forEach((index, range) ->
                 scans.put(index, new PartitionScan(topic.partitions().get(index), range, query, leaders, previews)));
     }
 
-    /** Returns the matches. Makes at least one attempt, however late it is. */
-    List<FoundRecord> run(BooleanSupplier isLate) {
+    /** Returns the matches, each with the outcome of its transaction. Makes at least one attempt, however late it is. */
+    List<FoundRecord> run(KnownMarkers known, BooleanSupplier isLate) {
+        List<FoundRecord> matches = find(isLate);
+        var markers = new MarkerSearch(leaders, known, isLate);
+        matches.stream()
+                .filter(each -> each.outcome() == Outcome.UNKNOWN)
+                .forEach(each -> markers.expect(topic.partitions().get(each.partition()), each));
+        found = new ArrayList<>();
+        Set<Integer> postponed = new HashSet<>();
+        for (FoundRecord match : matches) {
+            try {
+                if (!postponed.contains(match.partition())) {
+                    found.add(withOutcome(match, markers));
+                    continue;
+                }
+            } catch (IOException | KafkaException e) {
+                postponed.add(match.partition());
+                waiting.removeIf(each -> each.partition() == match.partition());
+                waiting.add(new SearchReport.Waiting(match.partition(), String.valueOf(e.getMessage())));
+            }
+            scanOf(match).unread(match.preview().offset());
+        }
+        return found;
+    }
+
+    /** The same, but some outcomes may be unknown. */
+    List<FoundRecord> find(BooleanSupplier isLate) {
         scans.forEach((partition, scan) -> {
             if (visited > 0 && isLate.getAsBoolean()) {
                 waiting.add(new SearchReport.Waiting(partition, "the time for one step was over"));
@@ -78,23 +107,77 @@ final class SearchStep {
         return found;
     }
 
-    /** After {@link #run}. */
-    SearchReport report() {
+    /** After {@link #run}, which began at {@code wallMs}. */
+    SearchReport report(long wallMs) {
         List<PartitionScan> all = new ArrayList<>(scans.values());
         Collections.rotate(all, -visited);
         List<Range> unread = all.stream()
                 .filter(scan -> !scan.hasEnded())
                 .map(PartitionScan::range)
                 .toList();
+        List<SearchReport.Skipped> skipped =
+                all.stream().flatMap(PartitionScan::skipped).toList();
         return new SearchReport(
                 found.stream()
                         .map(each -> ShownRecord.of(each, query.wanted().matching()))
                         .toList(),
-                unread.isEmpty() ? null : new SearchCursor(topic.id(), unread).toString(),
+                unread.isEmpty() ? null : new SearchCursor(topic.id(), query.beganMs(), unread).toString(),
                 all.stream().mapToLong(PartitionScan::passed).sum(),
                 all.stream().mapToLong(PartitionScan::left).sum(),
+                (int) all.stream().filter(scan -> !scan.hasBegun()).count(),
                 waiting,
-                all.stream().flatMap(PartitionScan::skipped).toList());
+                skipped,
+                beyondEnd(),
+                bounds(),
+                Coverage.of(wallMs, SearchReport.gaps(waiting, skipped)));
+    }
+
+    private SearchReport.Bounds bounds() {
+        RecordQuery.Wanted wanted = query.wanted();
+        return new SearchReport.Bounds(
+                topic.id().toString(),
+                lastPartition() - query.firstPartition() + 1,
+                wanted.sinceMs() == Long.MIN_VALUE ? null : wanted.sinceMs(),
+                wanted.untilMs() == Long.MAX_VALUE ? null : wanted.untilMs());
+    }
+
+    private @Nullable String beyondEnd() {
+        List<PartitionScan> tooShort = scans.values().stream()
+                .filter(scan -> query.origin() == RecordQuery.Origin.OFFSET
+                        && scan.highWatermark() >= 0
+                        && scan.highWatermark() <= query.at())
+                .toList();
+        return tooShort.isEmpty()
+                ? null
+                : String.format(
+                        Locale.ROOT,
+                        "Offset %,d is not in %s yet: the next offset there is %s%,d.",
+                        query.at(),
+                        SearchReport.named(tooShort.stream()
+                                .map(scan -> scan.range().partition())
+                                .toList()),
+                        tooShort.size() > 1 ? "at most " : "",
+                        tooShort.stream()
+                                .mapToLong(PartitionScan::highWatermark)
+                                .max()
+                                .orElseThrow());
+    }
+
+    private int lastPartition() {
+        return Math.min(query.lastPartition(), topic.partitions().size() - 1);
+    }
+
+    private PartitionScan scanOf(FoundRecord match) {
+        return Objects.requireNonNull(scans.get(match.partition()));
+    }
+
+    private FoundRecord withOutcome(FoundRecord match, MarkerSearch markers) throws IOException {
+        return match.outcome() == Outcome.UNKNOWN
+                ? match.with(markers.outcome(
+                        topic.partitions().get(match.partition()),
+                        match,
+                        scanOf(match).markersEndOffset()))
+                : match;
     }
 
     /** Not a sort: producers set any timestamps, and the cursor needs each partition's matches without a hole. */
@@ -109,8 +192,7 @@ final class SearchStep {
             if (found.size() < query.limit()) {
                 found.add(next);
             } else {
-                Objects.requireNonNull(scans.get(next.partition()))
-                        .unread(next.preview().offset());
+                scanOf(next).unread(next.preview().offset());
             }
         }
     }

@@ -7,6 +7,7 @@ import io.highwater.storage.validation.RecordPreview;
 import io.highwater.storage.validation.RecordPreviews;
 import java.util.Base64;
 import java.util.List;
+import java.util.stream.Stream;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
@@ -59,6 +60,15 @@ public record ShownRecord(
      */
     public record Shown(String text, int bytes, boolean cut, boolean binary, String note, String base64)
             implements Part {}
+
+    /** Whether a part or a header is left out. */
+    public boolean lacksParts() {
+        return headerCount > headers.size()
+                || Stream.concat(
+                                Stream.of(key, value),
+                                headers.stream().flatMap(each -> Stream.of(each.key, each.value)))
+                        .anyMatch(part -> part != null && part.cut());
+    }
 
     static ShownRecord of(FoundRecord found, RecordQuery.Matching form) {
         RecordPreview read = found.preview();

@@ -3,7 +3,8 @@
  * keeps. The steps run on one thread of their own, and read from the leaders as a consumer does, so a leader needs no
  * code for it. Neighbours: {@code http} has the routes. The node checks the rights, and sends the requests.
  *
- * <p>{@code SearchStep} merges a {@code PartitionScan} of each partition. {@code PartText} decides how a part
+ * <p>{@code SearchStep} merges a {@code PartitionScan} of each partition, and {@code MarkerSearch} finds the
+ * outcomes of transactions that their fetches do not tell. {@code PartText} decides how a part
  * of a record is shown, and {@code PartFinder} whether it matches.
  */
 @NullMarked

@@ -23,6 +23,8 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.DescribeProducersRequestData;
+import org.apache.kafka.common.message.DescribeProducersResponseData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
@@ -119,11 +121,29 @@ final class MemoryLeaders implements LeaderReads.Sender {
             }
             ApiMessage response = request.body() instanceof FetchRequestData fetch
                     ? fetch(broker, fetch, request.memory())
-                    : list(broker, (ListOffsetsRequestData) request.body());
+                    : request.body() instanceof DescribeProducersRequestData
+                            ? producers(broker)
+                            : list(broker, (ListOffsetsRequestData) request.body());
             return Future.succeededFuture(request.reader().apply(response));
         } catch (IOException e) {
             return Future.failedFuture(e);
         }
+    }
+
+    private ApiMessage producers(int partition) {
+        var one = new DescribeProducersResponseData.PartitionResponse().setPartitionIndex(partition);
+        logs.get(partition)
+                .open
+                .forEach((producer, first) -> one.activeProducers()
+                        .add(new DescribeProducersResponseData.ProducerState()
+                                .setProducerId(producer)
+                                .setCurrentTxnStartOffset(first)));
+        var response = new DescribeProducersResponseData();
+        response.topics()
+                .add(new DescribeProducersResponseData.TopicResponse()
+                        .setName("t")
+                        .setPartitions(List.of(one)));
+        return response;
     }
 
     private ApiMessage list(int partition, ListOffsetsRequestData request) {
@@ -132,7 +152,12 @@ final class MemoryLeaders implements LeaderReads.Sender {
                 request.topics().get(0).partitions().get(0).timestamp() == ListOffsetsRequest.EARLIEST_TIMESTAMP;
         var one = new ListOffsetsPartitionResponse()
                 .setPartitionIndex(partition)
-                .setOffset(wantsStart ? log.start : log.end);
+                .setOffset(
+                        wantsStart
+                                ? log.start
+                                : request.isolationLevel() == IsolationLevel.READ_COMMITTED.id()
+                                        ? log.lastStable()
+                                        : log.end);
         return new ListOffsetsResponseData()
                 .setTopics(List.of(new ListOffsetsResponseData.ListOffsetsTopicResponse()
                         .setName("t")

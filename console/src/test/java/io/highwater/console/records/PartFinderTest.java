@@ -296,13 +296,13 @@ class PartFinderTest {
     private static List<ShownRecord> search(String text, Matching matching, SimpleRecord record) throws IOException {
         List<ShownRecord> found = new ArrayList<>();
         new RecordPreviews(
-                        new RecordQuery.Wanted(text, Scope.ALL, matching, Long.MAX_VALUE).asFilter(),
+                        new RecordQuery.Wanted(text, Scope.ALL, matching, Long.MIN_VALUE, Long.MAX_VALUE).asFilter(),
                         new RecordPreviews.Limits(1_024, 100_000, 16, 0))
                 .read(
                         MemoryRecords.withRecords(Compression.NONE, record).buffer(),
                         0,
                         1,
-                        each -> found.add(ShownRecord.of(new FoundRecord(0, each, null), matching)));
+                        each -> found.add(ShownRecord.of(new FoundRecord(0, each, null, -1, -1), matching)));
         return found;
     }
 }

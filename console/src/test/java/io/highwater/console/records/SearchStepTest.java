@@ -45,6 +45,7 @@ class SearchStepTest {
 
     private final MemoryLeaders leaders = new MemoryLeaders();
     private final List<Skipped> skipped = new ArrayList<>();
+    private KnownMarkers markers = new KnownMarkers();
     private BooleanSupplier isLate = () -> false;
 
     static LongStream seeds() {
@@ -132,16 +133,63 @@ class SearchStepTest {
         for (Origin origin : DIRECTIONS) {
             for (int batches : List.of(1, 5, 100)) {
                 log.batchesPerFetch = batches;
+                markers = new KnownMarkers();
+                isLate = () -> random.nextInt(4) == 0;
 
                 assertThat(all(query(origin, "", Scope.ALL, 9), null))
                         .hasSize(producers.size())
-                        .allSatisfy(each -> {
-                            Outcome real = outcomes.getOrDefault(each.offset(), Outcome.OPEN);
-                            boolean mayBeUnknown = batches < 100 && each.offset() > log.lastStable();
-                            assertThat(each.transaction()).isIn(real, mayBeUnknown ? Outcome.UNKNOWN : real);
-                        });
+                        .allSatisfy(each -> assertThat(each.transaction())
+                                .isEqualTo(outcomes.getOrDefault(each.offset(), Outcome.OPEN)));
             }
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"START,COMMIT", "START,ABORT", "END,COMMIT", "END,ABORT"})
+    void aTransactionThatEndsUnderASearchIsOpenInAllItsRecords(Origin origin, ControlRecordType end) {
+        Log log = leaders.addPartition();
+        IntStream.range(0, 6).forEach(i -> log.appendInTransaction(1));
+        RecordQuery query = query(origin, "", Scope.ALL, 2);
+        String next = step(query, null).next();
+
+        log.appendInTransaction(1);
+        log.endTransaction(1, end);
+
+        assertThat(all(query, next)).map(ShownRecord::transaction).hasSize(4).containsOnly(Outcome.OPEN);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"START", "END"})
+    void theMarkerOfALongTransactionIsLookedForOnce(Origin origin) {
+        Log log = leaders.addPartition();
+        log.batchesPerFetch = 10;
+        IntStream.range(0, 1_000).forEach(i -> log.appendInTransaction(i == 0 ? 9 : i % 5));
+        IntStream.range(0, 5).forEach(i -> log.endTransaction(i, ControlRecordType.COMMIT));
+
+        assertThat(all(query(origin, "", Scope.ALL, 10), null))
+                .filteredOn(each -> each.transaction() == Outcome.COMMITTED)
+                .hasSize(999);
+        long behindOpenBytes = leaders.fetchedBytes;
+
+        log.endTransaction(9, ControlRecordType.COMMIT);
+        leaders.fetchedBytes = 0;
+
+        assertThat(all(query(origin, "", Scope.ALL, 10), null)).hasSize(1_000);
+        assertThat(behindOpenBytes - leaders.fetchedBytes)
+                .isLessThan(2L * 1_000 * log.batches.get(0L).sizeInBytes());
+    }
+
+    @Test
+    void theLogIsNotReadToItsEndForAnOpenTransaction() {
+        Log log = leaders.addPartition();
+        log.batchesPerFetch = 10;
+        IntStream.range(0, 1_000).forEach(i -> log.appendInTransaction(i % 5));
+
+        assertThat(step(query(Origin.START, "", Scope.ALL, 10), null).records())
+                .map(ShownRecord::transaction)
+                .containsOnly(Outcome.OPEN);
+        assertThat(leaders.fetchedBytes)
+                .isLessThanOrEqualTo(20L * log.batches.get(0L).sizeInBytes());
     }
 
     @ParameterizedTest
@@ -214,6 +262,8 @@ class SearchStepTest {
                 .containsExactly(
                         new SearchReport.Waiting(0, "broker 0 cannot be read from: the connection was closed"));
         assertThat(report.next()).isNotNull();
+        assertThat(report.uncounted()).isOne();
+        assertThat(report.coverage().gaps()).singleElement().asString().startsWith("Still to be read: partition 0,");
     }
 
     @ParameterizedTest
@@ -283,16 +333,32 @@ class SearchStepTest {
                 "*0.0.1.1.1"
             })
     void aMalformedCursorIsRefused(String ranges) {
-        assertThatIllegalArgumentException().isThrownBy(() -> SearchCursor.parse(Uuid.ONE_UUID + ranges));
+        assertThatIllegalArgumentException().isThrownBy(() -> SearchCursor.parse(Uuid.ONE_UUID + ".0" + ranges));
     }
 
     @Test
     void theLongestCursorFitsIntoARequestLine() {
         var cursor = new SearchCursor(
                 Uuid.ONE_UUID,
+                Long.MAX_VALUE,
                 IntStream.range(0, RecordQuery.MAX_PARTITIONS)
                         .mapToObj(i -> new SearchCursor.Range(
                                 Integer.MAX_VALUE - i, Long.MAX_VALUE, Long.MAX_VALUE, Integer.MAX_VALUE))
+                        .toList());
+
+        assertThat(cursor.toString()).hasSizeLessThan(48 << 10);
+        assertThat(SearchCursor.parse(cursor.toString())).isEqualTo(cursor);
+    }
+
+    @Test
+    void soDoesOneWithOpenTransactionsAfterATrillionRecords() {
+        long end = 1_000_000_000_000L;
+        var cursor = new SearchCursor(
+                Uuid.ONE_UUID,
+                Long.MAX_VALUE,
+                IntStream.range(0, RecordQuery.MAX_PARTITIONS)
+                        .mapToObj(i -> new SearchCursor.Range(
+                                1_000_000 + i, end, end, Integer.MAX_VALUE, new SearchCursor.Moment(end, end)))
                         .toList());
 
         assertThat(cursor.toString()).hasSizeLessThan(48 << 10);
@@ -312,8 +378,9 @@ class SearchStepTest {
                 99,
                 origin,
                 -1,
-                new RecordQuery.Wanted(text, scope, RecordQuery.Matching.STORED, Long.MAX_VALUE),
-                limit);
+                new RecordQuery.Wanted(text, scope, RecordQuery.Matching.STORED, Long.MIN_VALUE, Long.MAX_VALUE),
+                limit,
+                0);
     }
 
     private SearchReport step(RecordQuery query, @Nullable String cursor) {
@@ -323,8 +390,8 @@ class SearchStepTest {
                 query,
                 cursor == null ? null : SearchCursor.parse(cursor),
                 new RecordPreviews.Limits(1_024, 16, 16, 0));
-        assertThat(step.run(isLate)).hasSizeLessThanOrEqualTo(query.limit());
-        return step.report();
+        assertThat(step.run(markers, isLate)).hasSizeLessThanOrEqualTo(query.limit());
+        return step.report(0);
     }
 
     private List<ShownRecord> all(RecordQuery query, @Nullable String cursor) {

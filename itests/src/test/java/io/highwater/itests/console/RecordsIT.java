@@ -141,6 +141,16 @@ class RecordsIT {
         String ofAnother = search(cluster, "gzip?limit=1").getString("next");
         assertThat(get(cluster, "/api/records/none?cursor=" + ofAnother, null).statusCode())
                 .isEqualTo(409);
+        String otherId = search(cluster, "gzip").getJsonObject("bounds").getString("topicId");
+        for (String route : ROUTES) {
+            String path = "/api/records/none" + route + (route.contains("?") ? "&" : "?") + "topicId=" + otherId;
+            assertThat(get(cluster, path, null).statusCode()).as(path).isEqualTo(409);
+        }
+        String relative = "gzip?limit=1&from=time&since=1+h+ago&until=now&zone=utc";
+        JsonObject first = search(cluster, relative);
+        assertThat(search(cluster, relative + "&cursor=" + first.getString("next"))
+                        .getJsonObject("bounds"))
+                .isEqualTo(first.getJsonObject("bounds"));
     }
 
     @Test

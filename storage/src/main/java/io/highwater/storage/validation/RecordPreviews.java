@@ -62,16 +62,26 @@ public final class RecordPreviews {
      * Which records are wanted.
      *
      * @param finder null for any text
+     * @param sinceMs the earliest timestamp
      * @param untilMs the latest timestamp
      */
-    public record Filter(@Nullable Finder finder, Set<Field> fields, long untilMs) {}
+    public record Filter(@Nullable Finder finder, Set<Field> fields, long sinceMs, long untilMs) {
+        boolean hasTime(long timestampMs) {
+            return timestampMs >= sinceMs && timestampMs <= untilMs;
+        }
+    }
 
     /**
      * How much of a record is kept.
      *
      * @param headerBytes of all headers together
+     * @param isUndivided whether the key, the value and the headers are kept as one value, as the log has them
      */
-    public record Limits(int keyBytes, int valueBytes, int headers, int headerBytes) {}
+    public record Limits(int keyBytes, int valueBytes, int headers, int headerBytes, boolean isUndivided) {
+        public Limits(int keyBytes, int valueBytes, int headers, int headerBytes) {
+            this(keyBytes, valueBytes, headers, headerBytes, false);
+        }
+    }
 
     private final Filter filter;
     private final Limits limits;
@@ -133,7 +143,7 @@ public final class RecordPreviews {
                 long createdMs = firstTimestamp + input.varlong();
                 long timestampMs = isStampedByBroker ? batch.maxTimestamp() : createdMs;
                 long offset = baseOffset + input.varint();
-                if (offset >= fromOffset && offset < endOffset && timestampMs <= filter.untilMs) {
+                if (offset >= fromOffset && offset < endOffset && filter.hasTime(timestampMs)) {
                     int headerCount = readParts(input, end);
                     boolean isMatch = filter.finder == null || match != null;
                     if (isMatch && !found.test(preview(batch, offset, timestampMs, headerCount))) {
@@ -160,6 +170,10 @@ public final class RecordPreviews {
     /** Returns the number of headers. */
     private int readParts(RecordInput input, long end) throws IOException {
         match = null;
+        if (limits.isUndivided) {
+            var unused = value.read(input, end, (int) (end - input.consumed()), limits.valueBytes, -1);
+            return 0;
+        }
         key.read(input, end, limits.keyBytes, -1);
         value.read(input, end, limits.valueBytes, -1);
         int headerCount = input.varint();
@@ -213,7 +227,11 @@ public final class RecordPreviews {
 
         /** Returns how many bytes it has kept. */
         int read(RecordInput input, long end, int maxBytes, int headerIndex) throws IOException {
-            sizeBytes = input.varint();
+            return read(input, end, input.varint(), maxBytes, headerIndex);
+        }
+
+        int read(RecordInput input, long end, int storedBytes, int maxBytes, int headerIndex) throws IOException {
+            sizeBytes = storedBytes;
             int length = Math.max(0, sizeBytes);
             requireWithin(input, length, end);
             int keptBytes = Math.min(length, maxBytes);

@@ -59,7 +59,7 @@ public record Fetched(long offset, PartitionData data, List<RecordBatch> batches
                 batches.isEmpty() || nextOffset() <= bound,
                 "a response has records up to " + nextOffset() + ", beyond its bound of " + bound);
         if (filters && !isCorrupt) {
-            List<SeenRecord> found = SeenRecord.of(FetchedBatch.of(data, true).stream()
+            List<SeenRecord> found = SeenRecord.of(FetchedBatch.of(data, Long.MAX_VALUE, Long.MAX_VALUE).stream()
                     .filter(batch -> batch.outcome() != FetchedBatch.Outcome.ABORTED)
                     .<RecordBatch>map(batch ->
                             MemoryRecords.readableRecords(batch.bytes()).firstBatch())

@@ -70,6 +70,15 @@ final class LiveViewPage implements AutoCloseable {
         page.evaluate("address => { location.hash = address; }", address);
     }
 
+    /** Returns when the page has opened the address, which must be another one. */
+    void goAndWait(String address) {
+        page.evaluate("""
+                address => new Promise((done) => {
+                    addEventListener('hashchange', () => done(), { once: true });
+                    location.hash = address;
+                })""", address);
+    }
+
     void showTopic(String topic) {
         go("#/topics/" + topic);
     }

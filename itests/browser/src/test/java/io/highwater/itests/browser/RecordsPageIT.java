@@ -7,6 +7,7 @@ import com.microsoft.playwright.Browser;
 import com.microsoft.playwright.Download;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.Route;
 import io.highwater.testkit.HighwaterCluster;
 import io.highwater.testkit.HighwaterTestCluster;
 import io.vertx.core.json.JsonObject;
@@ -15,9 +16,13 @@ import java.nio.file.Files;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.LongSerializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
@@ -90,6 +95,7 @@ class RecordsPageIT {
             Writer.await(writer.send("orders", 0, 3));
             page.locator("#search-stop").click();
             assertThat(rows).hasCount(54);
+            assertThat(SavedRecordsIT.save(page)).hasSize(54);
             live.assertFitsBothScreens("tail");
             assertThat(live.errors()).isEmpty();
         }
@@ -148,12 +154,124 @@ class RecordsPageIT {
 
             find(page, "until", "2026-03-01 21:00", "1 matching record");
             page.locator("#search-zone").selectOption("UTC");
-            assertThat(rows.locator("[data-of=time]"))
-                    .hasText(new String[] {"2026-03-01 12:01:00.000", "2026-03-01 12:00:00.000"});
+            assertThat(rows.locator("[data-of=time]")).hasText("2026-03-01 12:00:00.000");
+            assertThat(page.locator("#search-until")).hasValue("2026-03-01 12:00:00");
             page.locator("#search-case").check();
             find(page, "text", "Müller", "1 matching record");
             find(page, "until", "1/3/2026 12:00", "which number is the month");
             assertThat(live.errors()).isEmpty();
+        }
+    }
+
+    @Test
+    void aTimeKeepsItsMomentInTheAddressTheFileAndAnotherZone(HighwaterTestCluster cluster, Browser browser)
+            throws Exception {
+        cluster.createTopic("times", 1, 1, Map.of("retention.ms", "-1"));
+        long repeatedMs = Instant.parse("2025-10-26T01:30:00Z").toEpochMilli(); // 02:30 in Berlin, for the second time
+        write(cluster, "times", repeatedMs - 3_600_000, "first");
+        write(cluster, "times", repeatedMs, "second" + " ".repeat(2_000));
+        try (LiveViewPage live = LiveViewPage.openIn("Europe/Berlin", browser, cluster.broker(1))) {
+            Page page = live.page();
+            Locator note = page.locator("#records-note");
+            live.goAndWait("#/topics/times/records?from=time&since=2025-10-26+01:30&until=1+s+ago&zone=utc");
+            assertThat(note).containsText("1 record. Finished");
+            assertThat(page.url()).doesNotContain("ago").contains("until=20", "zone=UTC");
+
+            AtomicReference<Route> held = new AtomicReference<>();
+            page.route(url -> url.contains("part=record"), held::set);
+            page.locator("#search-save").click();
+            page.waitForCondition(() -> held.get() != null);
+            page.locator("#search-zone").selectOption("Europe/Berlin");
+            assertThat(page.locator(".record [data-of=time]")).hasText("2025-10-26 02:30:00.000");
+            assertThat(page.locator("#search-time")).hasValue("2025-10-26 02:30:00 GMT+01:00");
+            assertThat(Files.readAllLines(
+                            page.waitForDownload(held.get()::resume).path()))
+                    .singleElement()
+                    .asString()
+                    .contains("second");
+
+            live.goAndWait("#/topics/times/records");
+            page.locator("#search-from").selectOption("time");
+            String inBerlin = page.locator("#search-time").inputValue();
+            page.locator("#search-zone").selectOption("UTC");
+            assertThat(page.locator("#records-zone")).hasText("Time (UTC)");
+            assertThat(page.locator("#search-time").inputValue()).isLessThan(inBerlin);
+
+            page.locator("#search-from").selectOption("offset");
+            find(page, "offset", "1,234", "Offset 1,234 is not in partition 0 yet: the next offset there is 2.");
+            assertThat(live.errors()).isEmpty();
+        }
+    }
+
+    @Test
+    void aTopicThatIsCreatedAgainIsNotTakenForTheOldOne(HighwaterTestCluster cluster, Browser browser)
+            throws Exception {
+        cluster.createTopic("again", 1);
+        write(cluster, "again", null, "old");
+        try (LiveViewPage live = LiveViewPage.open(browser, cluster.broker(1));
+                Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()))) {
+            Page page = live.page();
+            live.go("#/topics/again/records?from=offset&at=0");
+            page.locator(".record summary").click();
+            admin.deleteTopics(List.of("again")).all().get();
+            cluster.awaitSameMetadata();
+            cluster.createTopic("again", 1);
+            write(cluster, "again", null, "new");
+
+            page.locator(".record button").click();
+            assertThat(page.locator(".record [role=status]")).containsText("deleted and created again");
+            assertThat(SavedRecordsIT.save(page))
+                    .map(each -> each.getString("value"))
+                    .containsExactly("old");
+            page.reload();
+            assertThat(page.locator("#records-note")).containsText("deleted and created again");
+            find(page, "text", "new", "1 matching record");
+        }
+    }
+
+    @Test
+    void textRunsInItsOwnDirectionAndTurnsNoOtherAround(HighwaterTestCluster cluster, Browser browser)
+            throws Exception {
+        cluster.createTopic("scripts", 1);
+        String prose = "می\u200cخواهم کتاب\u200cها را با Kafka بخوانم! 👩\u200d💻";
+        write(cluster, "scripts", null, prose);
+        write(cluster, "scripts", null, "{\"שם\":\"דוד\",\"גיל\":42,\"المدينة\":\"القاهرة\"}");
+        try (LiveViewPage live = LiveViewPage.open(browser, cluster.broker(1));
+                Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()))) {
+            Page page = live.page();
+            Locator values = page.locator(".record [data-of=value]");
+            live.go("#/topics/scripts/records?from=start");
+            assertThat(values).hasCount(2);
+            assertThat(values.first().textContent()).isEqualTo(prose);
+            assertThat(values.last().locator("bdi").all())
+                    .map(each -> each.boundingBox().x)
+                    .hasSize(5)
+                    .isSorted();
+            page.locator(".record summary").all().forEach(Locator::click);
+            live.assertFitsBothScreens("scripts");
+            find(page, "text", "کتاب\u200cها", "1 matching record");
+            find(page, "text", "\"שם\": \"דוד", "1 matching record");
+
+            admin.alterConsumerGroupOffsets(
+                            "\u202egroup-abc", Map.of(new TopicPartition("scripts", 0), new OffsetAndMetadata(0)))
+                    .all()
+                    .get();
+            live.go("#/groups");
+            page.locator("#groups a").getByText("\\u202egroup-abc").click();
+            assertThat(page.locator("#group-title")).containsText("\\u202egroup-abc");
+            assertThat(page.locator("html").textContent()).doesNotContain("\u202e");
+            assertThat(live.errors()).isEmpty();
+        }
+    }
+
+    private static void write(HighwaterTestCluster cluster, String topic, Long timestamp, String value)
+            throws Exception {
+        try (var producer = new KafkaProducer<>(
+                Map.<String, Object>of("bootstrap.servers", cluster.bootstrapServers()),
+                new StringSerializer(),
+                new StringSerializer())) {
+            producer.send(new ProducerRecord<>(topic, 0, timestamp, "key", value))
+                    .get();
         }
     }
 
