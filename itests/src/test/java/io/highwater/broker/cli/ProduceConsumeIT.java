@@ -214,9 +214,9 @@ class ProduceConsumeIT {
         TOPIC-from | 6 | 1 | --repartition | false |
         TOPIC-from | 4 | 0 |               | false | partitions are not kept
         TOPIC-from | 9 | 0 |               | false | partitions are not kept
-        elsewhere  | 6 | 0 |               | true  |
-        elsewhere  | 9 | 0 |               | true  | partitions are kept, but
-        elsewhere  | 3 | 0 |               | false | has no partition
+        elsewhere  | 6 | 1 |               | false | elsewhere is not known here
+        elsewhere  | 9 | 0 |               | false | elsewhere is not known here
+        elsewhere  | 3 | 0 |               | false | elsewhere is not known here
         """)
     void aCopyKeepsItsPartitionOrSaysWhyNot(
             String source, int partitions, int shift, String option, boolean isKept, String note) {
@@ -243,7 +243,7 @@ class ProduceConsumeIT {
     @CsvSource(delimiter = '|', textBlock = """
         "partition":2              |               | 2 |
         "partition":2              | --partition 1 | 1 | partition is not kept
-        "partition":2,"topic":"x"  |               | 2 | topic is ignored
+        "topic":"x"                | --partition 2 | 2 | topic is ignored
         "partition":2,"timestamp":-1 |             | 2 | gets the present time
         """)
     void aFieldIsObeyedOrNamed(String fields, String option, int partition, String note) {
@@ -272,7 +272,9 @@ class ProduceConsumeIT {
         assertThat(run.exitCode()).isOne();
         assertThat(run.err()).contains("not its headers", "line 2: it is a dead letter", "--partition 4 --offset 7");
         assertThat(places("-jobs")).containsExactly("4 1");
-        assertThat(run("produce dlq.TOPIC --json", input)).isEqualTo(new CommandRun(0, "", ""));
+        CommandRun archived = run("produce dlq.TOPIC --json", input);
+        assertThat(archived.exitCode()).isZero();
+        assertThat(archived.err()).contains("line 2: it is a dead letter");
     }
 
     @Test

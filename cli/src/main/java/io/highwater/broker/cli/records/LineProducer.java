@@ -136,7 +136,7 @@ public final class LineProducer {
         } catch (KafkaException e) {
             throw topic.failure(e, "Write");
         }
-        return report(file, isWhole);
+        return report(file, isWhole, isTyped);
     }
 
     private Map<String, Object> settings() {
@@ -203,8 +203,7 @@ public final class LineProducer {
         largestBytes = Math.max(largestBytes, record.sizeBytes());
         hasSentKeyless |= record.key() == null;
         // A record that the topic may refuse goes alone. Otherwise it would take its batch with it, while later lines
-        // are
-        // written. In a batch with a short one, Kafka's producer would even repeat a large one until its timeout.
+        // are written. In a batch with a short one, Kafka's producer would even repeat a large one until its timeout.
         if (isAlone) {
             producer.flush();
         }
@@ -292,14 +291,14 @@ public final class LineProducer {
                 : Objects.requireNonNullElse(topic.refusal(failure, "Write"), Reason.of(failure));
     }
 
-    private int report(@Nullable File file, boolean isWhole) {
+    private int report(@Nullable File file, boolean isWhole, boolean isTyped) {
         if (uncommitted.get() > 0) {
             shell.note("records of aborted or undecided transactions were left out: " + uncommitted
                     + ". To write them, remove their field transaction");
         }
         String failure = deliveries.failure();
         String outcome = deliveries.count()
-                + (isWhole || (failure == null && !isInterrupted)
+                + (isWhole || (failure == null && (isTyped || !isInterrupted))
                         ? ""
                         : " " + deliveries.missing(Path.of(System.getProperty("java.io.tmpdir"))));
         if (failure != null) {

@@ -58,36 +58,26 @@ final class Placement {
                 note.accept("chosen", "its partition is not kept, because --partition names another one");
             }
             return chosen;
-        } else if (source == null) {
-            if (partition >= count) {
-                throw new IOException(lacks(partition) + "; --repartition ignores the partitions of the lines");
-            }
-            return partition;
         }
-        return ofCopy(source, partition, key, note);
-    }
-
-    /** A topic of the same name may be in another cluster, so only that of another name has a known size. */
-    private @Nullable Integer ofCopy(
-            String source, int partition, byte @Nullable [] key, BiConsumer<String, String> note) {
-        int sourceCount = source.equals(target) ? 0 : partitionsOf(source);
-        if (sourceCount != 0 && sourceCount != count) {
+        int sourceCount = source == null || source.equals(target) || (count == 1 && partition == 0)
+                ? count
+                : partitionsOf(source);
+        if (sourceCount != count) {
+            String size = sourceCount == 0 ? " is not known here" : " has " + sourceCount;
             note.accept(
                     "count",
-                    "partitions are not kept, because " + source + " has " + sourceCount + " and " + target + " has "
-                            + count + "; each key goes where Java's producer puts it");
+                    "partitions are not kept, because " + target + " has " + count + " and "
+                            + Phrases.cut(String.valueOf(source)) + size
+                            + "; each key goes where Java's producer puts it. Lines without the field topic keep theirs");
             return null;
         } else if (partition >= count) {
-            note.accept(
-                    "missing",
-                    lacks(partition) + ", so such records go where Java's producer puts their keys;"
-                            + " --repartition does that with all records");
-            return null;
-        } else if (key != null && !isUsual(key, partition)) {
+            throw new IOException("the topic " + target + " has no partition " + partition
+                    + "; --repartition ignores the partitions of the lines");
+        } else if (source != null && key != null && !isUsual(key, partition)) {
             note.accept(
                     "unusual",
                     "partitions are kept, but no usual producer puts the keys there in " + target
-                            + "; if you have changed keys, or" + " their topic does not have " + count
+                            + "; if you have changed keys, or their topic does not have " + count
                             + " partitions, use --repartition");
         }
         return partition;
@@ -96,16 +86,18 @@ final class Placement {
     /** A dead letter that returns to its topic belongs where its record was. */
     private Origin origin(LineRecord record, BiConsumer<String, String> note) throws IOException {
         Origin original = Origin.ofDeadLetter(record.headers());
-        if (original == null
-                || target.startsWith("dlq.")
-                || target.equals(record.origin().topic())) {
+        if (original == null) {
             return record.origin();
         }
-        if (record.key() == null && record.value() == null) {
-            throw new IOException(emptyLetter(original));
-        }
+        boolean isEmpty = record.key() == null && record.value() == null;
         if (!target.equals(original.topic())) {
+            if (isEmpty) {
+                note.accept("empty", emptyLetter(original));
+            }
             return record.origin();
+        }
+        if (isEmpty) {
+            throw new IOException(emptyLetter(original));
         }
         note.accept("letter", "a dead letter has its record's key and value, but not its headers or its timestamp");
         return original;
@@ -126,10 +118,6 @@ final class Placement {
             fitsLibrdkafka = hash.getValue() % count == partition;
         }
         return fitsJava || fitsLibrdkafka;
-    }
-
-    private String lacks(int partition) {
-        return "the topic " + target + " has no partition " + partition;
     }
 
     private static String emptyLetter(Origin original) {
