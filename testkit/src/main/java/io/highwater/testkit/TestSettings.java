@@ -27,6 +27,9 @@ final class TestSettings {
         Map<String, String> settings = new HashMap<>(ReplicationDefaults.of(brokers));
         // It would also apply to a test's topics with two replicas, which could then not lose one.
         settings.remove("min.insync.replicas");
+        if (brokers == 2) { // without one of them no controller is left, so a second replica would only stop writes
+            settings.remove("default.replication.factor");
+        }
         settings.put("process.roles", "broker,controller");
         settings.put("controller.listener.names", TestListeners.CONTROLLER);
         // A share consumer gets its partitions with a later heartbeat than its first.
