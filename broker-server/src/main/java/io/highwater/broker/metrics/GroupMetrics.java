@@ -95,7 +95,14 @@ public final class GroupMetrics implements SeriesSource {
             }
         }
         out.gauge("highwater_consumergroup_total_lag_records", "Sum of the lags of a group in all partitions");
-        groups.forEach(group -> out.sample(totalLag(group), GROUP, group.id()));
+        withLag(groups).forEach(group -> out.sample(totalLag(group), GROUP, group.id()));
+    }
+
+    /** The others have no sum: 0 would say that they have read everything. */
+    private static List<GroupSample> withLag(List<GroupSample> groups) {
+        return groups.stream()
+                .filter(group -> group.offsets().stream().anyMatch(offset -> offset.lagRecords() >= 0))
+                .toList();
     }
 
     private static long totalLag(GroupSample group) {
@@ -160,10 +167,10 @@ public final class GroupMetrics implements SeriesSource {
                         Integer.toString(offset.partition()));
             }
         }
-        ofGroups(out, groups, prefix + "lag_sum", "Sum of the lags of a group", GroupMetrics::totalLag);
+        ofGroups(out, withLag(groups), prefix + "lag_sum", "Sum of the lags of a group", GroupMetrics::totalLag);
         ofGroups(
                 out,
-                groups,
+                withLag(groups),
                 prefix + "lag_max",
                 "Largest lag of a group",
                 group -> group.offsets().stream()

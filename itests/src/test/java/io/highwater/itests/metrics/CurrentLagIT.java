@@ -50,6 +50,7 @@ class CurrentLagIT {
                 .as("the first scrape")
                 .isNotEqualTo(6 + 1);
         awaitLag(coordinator, 16);
+        assertThat(Scrape.of(coordinator).text()).doesNotContain("lag_records{consumergroup=\"workers\"");
     }
 
     private static void awaitLag(TestBroker coordinator, double records) {

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * time. If the coordinator is silent, no group has a series, and neither has an age that there was no time to read.
  */
 public final class GroupLagSource implements GroupMetrics.View {
-    private static final long COORDINATOR_PATIENCE_MS = 4_000;
+    private static final long COORDINATOR_PATIENCE_MS = 3_000;
 
     /** For all leaders together. */
     private static final long LEADER_PATIENCE_MS = 500;
