@@ -173,7 +173,7 @@ install_for() { # STAGE
             need kcat jq openssl ip kadmin.local
             unpack_prometheus; install_seaweedfs; install_python; install_librdkafka; install_kafkajs; install_helm
             ;;
-        browser) need chromium ;;
+        browser | sweeps) need chromium ;;
         dashboards) need chromium; install_node_20; unpack_prometheus ;;
         samples) need kcat curl npm; install_python ;;
         release)

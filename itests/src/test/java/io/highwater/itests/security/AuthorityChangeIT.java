@@ -27,7 +27,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two nodes with mutual TLS between brokers, to the controller and over HTTP get another certificate authority. */
 @Tag("long")
-@Tag("soak")
 class AuthorityChangeIT {
     /** Matches one line for each listener and change, on a broker as on a controller. */
     private static final Pattern RENEWED =
