@@ -48,7 +48,7 @@ const TIMEOUT_MS = 35_000;
  * @typedef {{cause: string, trouble: boolean, member: Member | null, text: string, cluster: boolean, brokers: number[]}} Finding
  * @typedef {{wallMs: number, group: string, rebalance: boolean, cause: string, member: Member | null, durationMs: number, text: string}} GroupEvent
  * @typedef {{clusterId: string, addresses: {broker: number, listener: string, protocol: string, host: string, port: number}[]}} Advertised
- * @typedef {{summary: string, findings: Finding[], gaps: string[], events: GroupEvent[], advertised: Advertised | null, severity: string, description?: string, brief?: {findings: Finding[], gaps: string[]}}} Report
+ * @typedef {{summary: string, findings: Finding[], gaps: string[], events: GroupEvent[], advertised: Advertised | null, severity: string, coverage?: Coverage, impact?: string, description?: string, brief?: {findings: Finding[], gaps: string[]}}} Report
  */
 
 /**

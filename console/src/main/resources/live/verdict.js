@@ -47,7 +47,7 @@ export class Verdict {
   #show(report) {
     const lines = linesOf(report);
     mark(this.#root, 'data-level', levelOf(report));
-    say(byId('verdict-summary'), report.summary);
+    say(byId('verdict-summary'), report.impact ?? report.summary); // the cause follows it
     say(byId('verdict-details'), lines.length > 2 ? `Details (${lines.length})` : 'Details');
     showLines(this.#list, lines);
   }

@@ -1,10 +1,11 @@
 // What is wrong with a group, a topic or the cluster: the answer of /api/why, in a dialog or beside a page.
 
 import { ask } from './api.js';
+import { showCoverage } from './coverage.js';
 import { byId, h, mark, rows, say } from './dom.js';
 import { age, time } from './words.js';
 
-/** @import { Finding, GroupEvent, Report } from './api.js' */
+/** @import { Coverage, Finding, GroupEvent, Report } from './api.js' */
 
 const PERIOD_MS = 2000;
 const FACTS_PERIOD_MS = 5000;
@@ -13,7 +14,7 @@ const FACTS_PERIOD_MS = 5000;
 const REPEATED = ['MEMBER', 'LAST_COMMITS', 'CONTENTS', 'READER', 'CATCHING_UP', 'PROGRESS_UNKNOWN'];
 
 /**
- * @typedef {Pick<Finding, 'cause' | 'trouble' | 'text'> & {cluster?: boolean}} Line a finding, or a sentence of the page
+ * @typedef {Pick<Finding, 'cause' | 'trouble' | 'text'> & {cluster?: boolean, coverage?: Coverage}} Line a finding, or what the answer lacks
  * @typedef {{kind: string, name: string}} Subject
  */
 
@@ -31,7 +32,7 @@ const only = (summary) => ({ summary, severity: 'ok', findings: [], gaps: [], ev
  * @param {Report} report
  */
 export function levelOf(report) {
-  return { critical: 'trouble', warning: 'warning' }[report.severity] ?? (report.gaps.length > 0 ? 'unknown' : 'well');
+  return { critical: 'trouble', warning: 'warning' }[report.severity] ?? (report.coverage?.complete ? 'well' : 'unknown');
 }
 
 /** The sentences beside the page of a topic or a group. */
@@ -71,6 +72,8 @@ export class WhyDialog {
   #dialog = /** @type {HTMLDialogElement} */ (byId('why'));
   /** @type {Subject | null} */
   #subject = null;
+  /** @type {Coverage | undefined} */
+  #shown;
 
   listen() {
     document.addEventListener('click', (event) => {
@@ -87,6 +90,7 @@ export class WhyDialog {
   /** @param {Subject} subject */
   #open(subject) {
     this.#subject = subject;
+    this.#shown = undefined;
     say(part('why-title'), `Why: ${subject.kind} ${subject.name}`.trim());
     say(part('why-error'), '');
     show(only('Asking the brokers.'), subject);
@@ -105,8 +109,10 @@ export class WhyDialog {
         return;
       }
       if (answer instanceof Error) {
-        say(part('why-error'), answer.message);
+        mark(part('why'), 'data-level', 'unknown');
+        showCoverage(part('why-error'), [this.#shown], answer);
       } else {
+        this.#shown = answer.coverage;
         say(part('why-error'), '');
         show(answer, subject);
       }
@@ -137,9 +143,10 @@ function show(report, subject) {
  * @returns {Line[]}
  */
 export function linesOf(report) {
-  const { findings, gaps } = report.brief ?? report;
-  return [...findings.filter((each) => each.cluster), ...gaps.map((text) => ({ cause: 'GAP', trouble: false, text })),
-    ...findings.filter((each) => !each.cluster)];
+  const { findings } = report.brief ?? report;
+  const { coverage } = report;
+  const gaps = coverage?.complete === false ? [{ cause: 'GAP', trouble: false, text: '', coverage }] : [];
+  return [...findings.filter((each) => each.cluster), ...gaps, ...findings.filter((each) => !each.cluster)];
 }
 
 /**
@@ -153,7 +160,12 @@ export function showLines(list, lines) {
   lines.forEach((line, i) => {
     mark(list.children[i], 'data-cause', line.cause);
     mark(list.children[i], 'data-trouble', line.trouble);
-    say(list.children[i], line.text);
+    if (line.coverage) {
+      showCoverage(/** @type {HTMLElement} */ (list.children[i]), [line.coverage]);
+    } else {
+      mark(list.children[i], 'data-coverage', false);
+      say(list.children[i], line.text);
+    }
   });
 }
 

@@ -5,6 +5,7 @@ import io.highwater.broker.observe.plugin.BrokerParts;
 import io.highwater.broker.observe.plugin.Console;
 import io.highwater.broker.observe.plugin.ConsoleContext;
 import io.highwater.broker.observe.plugin.ConsolePlugin;
+import io.highwater.broker.observe.status.CommitMarks;
 import io.highwater.broker.time.Clock;
 import io.highwater.console.http.ApiRoutes;
 import io.highwater.console.http.HistoryRoute;
@@ -38,6 +39,7 @@ public final class ConsoleAssembly implements ConsolePlugin {
                 node.status(),
                 node.peers(),
                 node.image(),
+                node.topicSettings(),
                 node.quorum(),
                 Clock.SYSTEM::wallMs,
                 thread,
@@ -45,7 +47,7 @@ public final class ConsoleAssembly implements ConsolePlugin {
         AtomicReference<@Nullable RecordSearches> records = new AtomicReference<>();
         Consumer<BrokerParts> onBroker = broker -> {
             SetbackWatch setbacks = new SetbackWatch(why, broker.groups(), broker.marks());
-            var unused = thread.every(SetbackWatch.PERIOD_MS, setbacks::look);
+            var unused = thread.every(CommitMarks.PERIOD_MS, setbacks::look);
             RecordSearches searches = new RecordSearches(broker.reads().apply(RecordSearches.maxBatchBytes()));
             broker.atStop().accept(searches::close);
             records.set(searches);

@@ -1,5 +1,6 @@
 package io.highwater.console;
 
+import io.highwater.broker.config.TopicSettings;
 import io.highwater.broker.inspection.Condition;
 import io.highwater.broker.inspection.CoordinatedGroup;
 import io.highwater.broker.inspection.GroupFacts;
@@ -64,9 +65,15 @@ final class AskedCluster {
     IntFunction<NodeFacts.RefusedClients> refused = id -> new NodeFacts.RefusedClients(List.of(), List.of());
 
     private final int size;
+    private final int partitions;
 
     AskedCluster(int size) {
+        this(size, 2 * size);
+    }
+
+    AskedCluster(int size, int partitions) {
         this.size = size;
+        this.partitions = partitions;
     }
 
     List<Integer> brokers() {
@@ -124,7 +131,7 @@ final class AskedCluster {
 
     private Inquiry inquiry() {
         ImageBuilder builder =
-                new ImageBuilder().offset(1).topic(topic("orders", 2 * size)).topic(topic("__consumer_offsets", 1));
+                new ImageBuilder().offset(1).topic(topic("orders", partitions)).topic(topic("__consumer_offsets", 1));
         brokers().forEach(id -> builder.broker(TestImages.brokerIn(racks.apply(id), id, fenced.contains(id))));
         cordoned.forEach(builder::cordon);
         ClusterImage image = builder.build();
@@ -135,6 +142,7 @@ final class AskedCluster {
                 new BrokerStatus(101, "cluster", new Journal(() -> 5), new IsrHistory(() -> 5)),
                 (broker, request) -> CompletableFuture.completedFuture(answer(image, broker, request)),
                 () -> image,
+                new TopicSettings(setting -> 2),
                 () -> CompletableFuture.completedFuture(new QuorumState(hasQuorum() ? 101 : QuorumState.NONE, voters)),
                 () -> 5,
                 Runnable::run,
@@ -186,12 +194,21 @@ final class AskedCluster {
         boolean wantsTroubles = request.node() != null && request.node().troubles();
         List<ReplicaAnswer> troubled = Objects.requireNonNull(image.topic("orders")).partitions().stream()
                 .filter(each -> wantsTroubles && each.leader() == id)
+                .limit(InspectionRequest.MOST_REPLICAS)
                 .map(this::leader)
                 .toList();
         List<Integer> missed = unreachable.stream().sorted().toList();
         var health = new NodeHealth("WELL", false, hasQuorum() && !broker.fenced(), missed, missed, List.of());
         var node = new NodeFacts(
-                List.of(), 0, troubled, List.of(), false, List.of(), health, refused.apply(id), conditions.apply(id));
+                List.of(),
+                0,
+                troubled,
+                List.of(),
+                troubled.size() == InspectionRequest.MOST_REPLICAS,
+                List.of(),
+                health,
+                refused.apply(id),
+                conditions.apply(id));
         GroupQuery query = request.groupFacts();
         List<GroupDetails> own = groups.stream()
                 .filter(each -> id == 1

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -247,6 +248,48 @@ class WhyAtScaleTest {
         assertThat(AskedCluster.withCause(cluster.why().findings(), "REPLICA_BEHIND"))
                 .hasSize(10);
         assertAtMost(150, cluster.why());
+    }
+
+    /** Three brokers lead two of the six partitions of the topic each. Broker 1 also leads that of the groups. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            3     | 3     | true  |
+            2 3   | 2 3   | true  | Clients cannot write with acks=all to any of the 7 partitions or commit offsets.
+            1 2 3 | 1 2 3 | true  | Clients cannot write to any of the 7 partitions, read from any of them, or commit offsets.
+            2 3   |       | false | Clients cannot write with acks=all to any of the 7 partitions, read from 4 of them, or commit offsets, as far as node 101 can see.
+            2 3   | 3     | false | Clients cannot write with acks=all to any of the 7 partitions, read from 2 of them, or commit offsets, as far as node 101 can see.
+                  |       | false | Clients cannot create or change topics, as far as node 101 can see.
+            """)
+    void theFirstSentenceSaysWhatClientsCannotDo(
+            @Nullable String dead, @Nullable String fenced, boolean hasQuorum, @Nullable String sentence) {
+        AskedCluster cluster = new AskedCluster(3);
+        cluster.silent.addAll(ids(dead));
+        cluster.unreachable.addAll(hasQuorum ? List.of() : ids(dead));
+        cluster.fenced.addAll(ids(fenced));
+        cluster.silentVoters.addAll(hasQuorum ? List.of() : List.of(102, 103));
+
+        WhyReport report = cluster.why();
+
+        assertThat(report.impact()).isEqualTo(sentence);
+        assertThat(report.summary()).startsWith(sentence == null ? "The cluster has" : sentence);
+    }
+
+    private static List<Integer> ids(@Nullable String words) {
+        return words == null
+                ? List.of()
+                : Stream.of(words.split(" ")).map(Integer::valueOf).toList();
+    }
+
+    @Test
+    void theCountCoversPartitionsThatNoLeaderHasReported() {
+        AskedCluster cluster = new AskedCluster(3, 2_500);
+        cluster.lagging.addAll(List.of(2, 3));
+
+        assertThat(cluster.why().impact())
+                .isEqualTo("Clients cannot write with acks=all to any of the 2,501 partitions or commit offsets.");
+        assertThat(cluster.whyTopic("orders").impact())
+                .startsWith("Clients cannot write with acks=all to any of its 2,500 partitions");
+        assertThat(cluster.why().coverage().complete()).isFalse();
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.highwater.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.broker.config.TopicSettings;
 import io.highwater.broker.inspection.Cause;
 import io.highwater.broker.inspection.Condition;
 import io.highwater.broker.inspection.GroupFacts;
@@ -48,7 +49,7 @@ class WhyDisksTest {
                         .toCompletableFuture()
                         .get(30, TimeUnit.SECONDS)
                         .summary())
-                .endsWith("It is in trouble.");
+                .startsWith("Clients cannot write to the only partition or read from it.");
         assertThat(whyWith(failed).severity()).isEqualTo("critical");
         assertThat(report.summary()).doesNotContain("no check finds");
         assertThat(report.findings())
@@ -167,6 +168,7 @@ class WhyDisksTest {
                 new BrokerStatus(1, "cluster", new Journal(() -> 5), new IsrHistory(() -> 5)),
                 (broker, request) -> answer,
                 () -> image,
+                new TopicSettings(setting -> null),
                 () -> CompletableFuture.completedFuture(new QuorumState(1, List.of())),
                 () -> 5,
                 Runnable::run,

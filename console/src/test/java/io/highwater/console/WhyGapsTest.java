@@ -2,6 +2,7 @@ package io.highwater.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.broker.config.TopicSettings;
 import io.highwater.broker.inspection.GroupFacts;
 import io.highwater.broker.inspection.InspectionRequest;
 import io.highwater.broker.inspection.InspectionResponse;
@@ -36,6 +37,7 @@ class WhyGapsTest {
             new BrokerStatus(1, "cluster", new Journal(() -> 5), new IsrHistory(() -> 5)),
             WhyGapsTest::ask,
             () -> image,
+            new TopicSettings(setting -> null),
             () -> CompletableFuture.completedFuture(new QuorumState(1, List.of())),
             () -> 5,
             Runnable::run,
@@ -68,6 +70,7 @@ class WhyGapsTest {
                 new BrokerStatus(1, "cluster", new Journal(() -> 5), new IsrHistory(() -> 5)),
                 (broker, request) -> new CompletableFuture<>(),
                 () -> image,
+                new TopicSettings(setting -> null),
                 () -> CompletableFuture.completedFuture(new QuorumState(1, List.of())),
                 () -> clockMs.addAndGet(20_000),
                 Runnable::run,

@@ -5,6 +5,7 @@ import static io.highwater.broker.inspection.BrokerCondition.DISK_FULL;
 import static io.highwater.broker.inspection.BrokerCondition.WELL;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.broker.config.TopicSettings;
 import io.highwater.broker.inspection.BrokerCondition;
 import io.highwater.broker.inspection.Cause;
 import io.highwater.broker.inspection.Condition;
@@ -194,6 +195,7 @@ class WhyHealthTest {
                         self,
                         (broker, request) -> CompletableFuture.completedFuture(answerOf(broker)),
                         image::build,
+                        new TopicSettings(setting -> null),
                         () -> CompletableFuture.completedFuture(new QuorumState(controller, voters)),
                         () -> 5,
                         Runnable::run,

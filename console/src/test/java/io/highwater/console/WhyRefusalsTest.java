@@ -2,6 +2,7 @@ package io.highwater.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.broker.config.TopicSettings;
 import io.highwater.broker.inspection.GroupFacts;
 import io.highwater.broker.inspection.InspectionResponse;
 import io.highwater.broker.inspection.NodeFacts;
@@ -169,6 +170,7 @@ class WhyRefusalsTest {
                 new BrokerStatus(9, "cluster", new Journal(() -> 5), new IsrHistory(() -> 5)),
                 (broker, request) -> CompletableFuture.completedFuture(answer),
                 () -> image,
+                new TopicSettings(setting -> null),
                 () -> CompletableFuture.completedFuture(new QuorumState(9, List.of())),
                 () -> 5,
                 Runnable::run,

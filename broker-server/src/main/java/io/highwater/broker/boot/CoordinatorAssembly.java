@@ -118,7 +118,8 @@ final class CoordinatorAssembly {
                 producerIds::nextNow,
                 () -> controlPlane.image().finalizedFeature("transaction.version"));
         KnownCauses causes = node.network().refusals().counts().causes();
-        transactions.reportFencingTo(new FencingListener(causes::onTimedOut, causes::onReplaced));
+        transactions.reportFencingTo(
+                new FencingListener(causes::onTimedOut, causes::onReplaced, causes::onCommittedAgain));
         coordinators.add(transactions);
         steps.done("transactions", transactions::close);
         sweepOrphans(survey, steps);

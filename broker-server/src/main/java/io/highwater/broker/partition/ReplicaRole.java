@@ -78,6 +78,7 @@ final class ReplicaRole {
         if (newEpoch) {
             owned.startEpoch(leadership.leaderEpoch());
         }
+        long sinceMs = leads == null ? nowMs : published.role().leadsSinceMs();
         if (leads == null) {
             long flushedOffset = log.mustSync() ? log.syncedOffset() : log.logEndOffset();
             leads = new LeaderReplica(
@@ -93,7 +94,7 @@ final class ReplicaRole {
         } else {
             leads.onLeadership(leadership, nowMs);
         }
-        published.setRole(new RoleView(true, nodeId, leads.leaderEpoch(), leads.epochStartOffset()));
+        published.setRole(new RoleView(true, nodeId, leads.leaderEpoch(), leads.epochStartOffset(), sinceMs));
         Completions left = asLeader.settle(leads, List.of()).withTickChanged();
         return newEpoch ? left.withRoleChanged() : left;
     }

@@ -87,9 +87,13 @@ final class WhyCommand extends Command {
             print(report.encode());
         } else {
             JsonObject brief = report.getJsonObject("brief", report);
+            String impact = report.getString("impact", "");
+            if (!impact.isEmpty()) {
+                print("! " + impact);
+            }
             printFindings(brief, true);
             brief.getJsonArray("gaps").forEach(gap -> print("? " + gap));
-            print(report.getString("summary"));
+            print(report.getString("summary").substring(impact.length()).strip());
             printFindings(brief, false);
         }
         return exitCode.isGiven() && hasTrouble(report) ? TROUBLE : 0;

@@ -3,6 +3,7 @@ package io.highwater.broker.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.broker.observe.http.Json;
+import io.highwater.console.view.Coverage;
 import io.highwater.console.why.Advertised;
 import io.highwater.console.why.Advertised.Address;
 import io.highwater.console.why.WhyReport;
@@ -76,7 +77,9 @@ class AddressCheckTest {
                 new Advertised("c", List.of(addresses)),
                 WhyReport.OK,
                 "The cluster has 1 broker.",
-                null);
+                null,
+                null,
+                Coverage.whole(0));
         return AddressCheck.withAllListeners(new JsonObject(Json.write(report)));
     }
 }

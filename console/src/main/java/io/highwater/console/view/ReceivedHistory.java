@@ -4,7 +4,7 @@ import io.highwater.broker.observe.history.BrokerHistory;
 import io.highwater.broker.observe.history.BrokerHistory.Lag;
 import io.highwater.broker.observe.history.BrokerHistory.Sample;
 import io.highwater.broker.observe.history.History;
-import io.highwater.console.why.SetbackWatch;
+import io.highwater.broker.observe.status.CommitMarks;
 import java.util.List;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +20,7 @@ record ReceivedHistory(BrokerHistory history, long wallMs) {
     static final long GRACE_MS = 2_000;
 
     private static final long SAMPLE_HOLDS_MS = History.STEP_MS * 3 / 2;
-    private static final long LAG_HOLDS_MS = SetbackWatch.PERIOD_MS + History.STEP_MS;
+    private static final long LAG_HOLDS_MS = CommitMarks.PERIOD_MS + History.STEP_MS;
 
     long toWallMs(long atMs) {
         return wallMs - (history.nowMs() - atMs);

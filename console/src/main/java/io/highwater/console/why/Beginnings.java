@@ -111,7 +111,10 @@ final class Beginnings {
                         && wallMs <= event.wallMs() + event.durationMs() + MAX_DELAY_MS);
     }
 
-    /** Adds nothing for a client that has asked for both ends at once, because either may be its start. */
+    /**
+     * Adds nothing for a client that has asked for both ends at once, because either may be its start. Nor just after a
+     * change of leader: the client may have got its start from the former one, and now only measure its lag.
+     */
     private void addLookup(PartitionName partition, String clientId, String host, long wallMs, String need) {
         if (evidence.memberOf(details, clientId, host) == null) {
             return;
@@ -124,7 +127,7 @@ final class Beginnings {
                 .filter(each -> each.wallMs() >= wallMs - SAME_TIME_MS && each.wallMs() <= wallMs + MAX_DELAY_MS)
                 .sorted(Comparator.comparingLong(OffsetAnswer::wallMs))
                 .toList();
-        if (lookups.isEmpty()) {
+        if (lookups.isEmpty() || lookups.get(0).byNewLeader()) {
             return;
         }
         OffsetAnswer first = lookups.get(0);

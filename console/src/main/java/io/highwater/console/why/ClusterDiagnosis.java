@@ -39,8 +39,12 @@ final class ClusterDiagnosis {
                 + " and " + count(groups.size(), evidence.gaps().isEmpty() ? "group" : "known group");
         String description = "The cluster has " + size + ".";
         String more = ofGroups.size() > MAX_GROUPS ? " " + count(ofGroups.size(), "group") + " are in trouble." : "";
-        String summary = description + verdict(findings, evidence, !refusals.isEmpty()) + more;
-        return WhyReport.of(evidence, summary, description + more, RackFindings.withoutEffects(findings), List.of())
+        String impact = WhyReport.severityOf(findings).equals(WhyReport.CRITICAL)
+                ? Impact.ofCluster(evidence, partitions)
+                : null;
+        String summary = description + (impact == null ? verdict(findings, evidence, !refusals.isEmpty()) : "") + more;
+        return WhyReport.of(
+                        evidence, impact, summary, description + more, RackFindings.withoutEffects(findings), List.of())
                 .without(ofGroups.stream().skip(MAX_GROUPS).collect(Collectors.toSet()));
     }
 

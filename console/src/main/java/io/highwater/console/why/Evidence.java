@@ -1,5 +1,6 @@
 package io.highwater.console.why;
 
+import io.highwater.broker.config.TopicSettings;
 import io.highwater.broker.inspection.Condition;
 import io.highwater.broker.inspection.CoordinatedGroup.Committed;
 import io.highwater.broker.inspection.CoordinatedTransaction;
@@ -56,6 +57,7 @@ import org.jspecify.annotations.Nullable;
  */
 record Evidence(
         ClusterImage image,
+        TopicSettings settings,
         long wallMs,
         Nodes nodes,
         Map<Integer, GroupFacts> facts,
@@ -113,6 +115,14 @@ record Evidence(
         /** Whether any node that has answered has an active controller. */
         boolean hasController() {
             return quorum.hasActiveController() || !betterConnected().isEmpty();
+        }
+
+        /** The silent ones that are also missed by the roll call or by another broker, so that not only HTTP fails. */
+        Set<Integer> down() {
+            Set<Integer> down = new TreeSet<>(quorum.silentVoters());
+            facts.values().forEach(each -> down.addAll(each.health().unreachable()));
+            down.retainAll(silent);
+            return down;
         }
 
         /** Those that run, and have no active controller although there is one. */

@@ -118,7 +118,8 @@ final class GroupDiagnosis {
         }
         findings.addAll(refusals);
         findings.addAll(recent.findings(Set.of()));
-        return WhyReport.of(evidence, summary, summary, findings, newest(recent));
+        return WhyReport.of(
+                evidence, Impact.ofGroup(evidence, List.of(), state), summary, summary, findings, newest(recent));
     }
 
     private static List<Finding> ofCoordinator(Evidence evidence, PartitionView state) {
@@ -170,7 +171,8 @@ final class GroupDiagnosis {
                         + (rebalances > 1 ? " It rebalanced at least " + rebalances + " times in the last hour." : "");
         String summary =
                 description + (isWell && group.members() > 0 ? Reassurance.GROUP + unseen() + Reassurance.UNSEEN : "");
-        return WhyReport.of(evidence, summary, description, findings, newest(recent));
+        return WhyReport.of(
+                evidence, Impact.ofGroup(evidence, read, state), summary, description, findings, newest(recent));
     }
 
     /** Where it began, its members and commits, where its lag is, and what its topics hold. */

@@ -1,6 +1,7 @@
 package io.highwater.console.why;
 
 import io.highwater.broker.config.BrokerConfig;
+import io.highwater.broker.config.TopicSettings;
 import io.highwater.broker.inspection.CoordinatedTransaction;
 import io.highwater.broker.inspection.GroupFacts;
 import io.highwater.broker.inspection.GroupFacts.GroupDetails;
@@ -220,6 +221,7 @@ final class GroupSurvey {
             QuorumState notAsked = new QuorumState(QuorumState.NONE, List.of());
             Evidence evidence = new Evidence(
                     image,
+                    new TopicSettings(notNeeded -> null),
                     wallClockMs.getAsLong(),
                     new Evidence.Nodes(self, notAsked, Set.of(), Map.of(), Map.of(), Map.of()),
                     new TreeMap<>(facts),

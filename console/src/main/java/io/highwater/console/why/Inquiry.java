@@ -1,12 +1,17 @@
 package io.highwater.console.why;
 
+import io.highwater.broker.config.TopicSettings;
 import io.highwater.broker.observe.status.BrokerStatus;
 import io.highwater.broker.observe.status.Peers;
+import io.highwater.console.view.Coverage;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.QuorumState;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -24,6 +29,7 @@ public record Inquiry(
         BrokerStatus self,
         Peers peers,
         Supplier<ClusterImage> image,
+        TopicSettings settings,
         Supplier<CompletionStage<QuorumState>> quorum,
         LongSupplier wallClockMs,
         Executor merging,
@@ -31,30 +37,38 @@ public record Inquiry(
 
     /** What is wrong in the cluster. */
     public CompletionStage<WhyReport> cluster() {
-        return new InquiryRun(this, InquiryRun.Scope.CLUSTER, null, () -> false)
-                .start()
-                .thenApply(evidence -> ClusterDiagnosis.of(evidence).with(advertised(evidence)));
+        InquiryRun run = new InquiryRun(this, InquiryRun.Scope.CLUSTER, null, () -> false);
+        return run.start().thenApply(evidence -> finished(ClusterDiagnosis.of(evidence), evidence, run));
     }
 
     /** Why a group rebalances or stands still; null if there is no such group. */
     public CompletionStage<@Nullable WhyReport> group(String id, BooleanSupplier isAbandoned) {
-        return new InquiryRun(this, InquiryRun.Scope.GROUP, id, isAbandoned)
-                .start()
-                .thenApply(evidence -> withAddresses(GroupDiagnosis.of(evidence, id), evidence));
+        return ask(
+                new InquiryRun(this, InquiryRun.Scope.GROUP, id, isAbandoned),
+                evidence -> GroupDiagnosis.of(evidence, id));
     }
 
     /** What keeps a topic from being written and read; null if there is no such topic. */
     public CompletionStage<@Nullable WhyReport> topic(String name, BooleanSupplier isAbandoned) {
-        return new InquiryRun(this, InquiryRun.Scope.TOPIC, name, isAbandoned)
-                .start()
-                .thenApply(evidence -> withAddresses(TopicDiagnosis.of(evidence, name), evidence));
+        return ask(
+                new InquiryRun(this, InquiryRun.Scope.TOPIC, name, isAbandoned),
+                evidence -> TopicDiagnosis.of(evidence, name));
     }
 
-    private @Nullable WhyReport withAddresses(@Nullable WhyReport report, Evidence evidence) {
-        return report == null ? null : report.with(advertised(evidence));
+    private CompletionStage<@Nullable WhyReport> ask(
+            InquiryRun run, Function<Evidence, @Nullable WhyReport> diagnosis) {
+        return run.start().thenApply(evidence -> {
+            WhyReport report = diagnosis.apply(evidence);
+            return report == null ? null : finished(report, evidence, run);
+        });
     }
 
-    private Advertised advertised(Evidence evidence) {
-        return Advertised.of(self.clusterId(), evidence, dependsOnClient);
+    private WhyReport finished(WhyReport report, Evidence evidence, InquiryRun run) {
+        List<String> gaps = new ArrayList<>(report.shown().gaps());
+        if (!evidence.nodes().quorum().hasActiveController()) {
+            gaps.add("The metadata of node " + self.nodeId() + " may be out of date.");
+        }
+        return report.with(
+                Advertised.of(self.clusterId(), evidence, dependsOnClient), Coverage.of(run.startedMs(), gaps));
     }
 }

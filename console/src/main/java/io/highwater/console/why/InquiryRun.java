@@ -102,6 +102,10 @@ final class InquiryRun {
         this.startedMs = inquiry.wallClockMs().getAsLong();
     }
 
+    long startedMs() {
+        return startedMs;
+    }
+
     CompletionStage<Evidence> start() {
         CompletionStage<QuorumState> quorum = inquiry.quorum().get();
         return ask(Set.of(self), id -> firstQuestion(), this::onFacts)
@@ -128,6 +132,7 @@ final class InquiryRun {
         Set<Integer> silent = judgeUnanswered(quorum);
         return new Evidence(
                 image,
+                inquiry.settings(),
                 inquiry.wallClockMs().getAsLong(),
                 new Evidence.Nodes(self, quorum, silent, nodes, conditions, gaps),
                 facts,

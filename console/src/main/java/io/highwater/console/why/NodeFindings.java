@@ -112,7 +112,7 @@ final class NodeFindings {
         List<Finding> findings = new ArrayList<>(of(evidence, List.of()));
         findings.addAll(refusals);
         evidence.notes().forEach(note -> findings.add(Finding.of(note)));
-        return WhyReport.of(evidence, summary, summary, findings, List.of());
+        return WhyReport.of(evidence, null, summary, summary, findings, List.of());
     }
 
     private void addQuorum() {

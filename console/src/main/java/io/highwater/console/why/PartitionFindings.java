@@ -2,17 +2,12 @@ package io.highwater.console.why;
 
 import io.highwater.broker.inspection.BrokerCondition;
 import io.highwater.broker.inspection.Cause;
-import io.highwater.broker.inspection.LeaderState;
-import io.highwater.broker.inspection.NodeFacts;
-import io.highwater.broker.inspection.NodeHealth;
 import io.highwater.broker.inspection.PartitionName;
 import io.highwater.broker.inspection.RemoteState;
 import io.highwater.broker.inspection.ReplicaState;
-import io.highwater.broker.observe.status.NodeFactSource;
 import io.highwater.console.why.WhyReport.Finding;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.coordination.history.Phrases;
-import io.highwater.replication.FollowerView;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -24,11 +19,13 @@ import org.jspecify.annotations.Nullable;
 /** What keeps some partitions from being read or written, with one sentence for each cause, the worst first. Pure. */
 final class PartitionFindings {
     private final Evidence evidence;
+    private final PartitionAccess access;
     private final List<PartitionView> partitions;
     private final List<Finding> findings = new ArrayList<>();
 
     PartitionFindings(Evidence evidence, List<PartitionView> partitions) {
         this.evidence = evidence;
+        this.access = new PartitionAccess(evidence);
         this.partitions = partitions;
     }
 
@@ -73,10 +70,7 @@ final class PartitionFindings {
                 names -> Sentences.partitions(names)
                         + " cannot be read or written: the leader's replica on " + leaders(lost)
                         + " is offline. The broker's log has the cause.");
-        // With a controller, a leader that is still registered has only a problem with HTTP, or is replaced in seconds.
-        boolean hasController = evidence.nodes().hasController();
-        List<PartitionView> stranded =
-                where(partition -> !hasController && evidence.nodes().silent().contains(partition.leader()));
+        List<PartitionView> stranded = where(access::isStranded);
         add(
                 Cause.LEADER_SILENT,
                 stranded,
@@ -95,7 +89,7 @@ final class PartitionFindings {
                 full,
                 names -> Sentences.partitions(names) + " cannot be written: the leader's disk on " + leaders(full)
                         + " is full.");
-        List<PartitionView> below = led(ReplicaState::isUnderMinIsr);
+        List<PartitionView> below = where(access::isUnderMinIsr);
         add(
                 Cause.UNDER_MIN_ISR,
                 below,
@@ -117,60 +111,39 @@ final class PartitionFindings {
 
     private void addWaitingWrites() {
         List<PartitionView> unreached = where(partition -> !awaited(partition).isEmpty()
-                && awaited(partition).stream().allMatch(id -> cannotFetch(id, partition)));
+                && awaited(partition).stream().allMatch(id -> access.cannotFetch(id, partition)));
         add(
                 Cause.WRITES_WAIT,
                 unreached,
                 names -> "In " + Sentences.names(names) + ", writes with acks=all wait for replicas that cannot fetch"
                         + " from their leader on " + leaders(unreached) + ".");
         List<PartitionView> waiting =
-                where(partition -> awaited(partition).stream().anyMatch(id -> !cannotFetch(id, partition)));
+                where(partition -> awaited(partition).stream().anyMatch(id -> !access.cannotFetch(id, partition)));
         add(
                 Cause.WRITES_WAIT,
                 waiting,
                 names -> "In " + Sentences.names(names) + ", writes with acks=all wait for the replicas on "
-                        + brokers(waiting, this::awaited) + ", which are in the ISR but do not keep up."
-                        + (evidence.nodes().hasController()
-                                ? ""
-                                : " They cannot be removed from it without an active controller."));
+                        + brokers(waiting, this::awaited) + ", which are in the ISR but lag.");
     }
 
     /** A sentence, after a space, if any of those replicas is missing because it does not reach its leader. */
     private String brokenLinks(List<PartitionView> found, Function<PartitionView, List<Integer>> missing) {
         List<PartitionView> unreached = found.stream()
-                .filter(partition -> missing.apply(partition).stream().anyMatch(id -> cannotFetch(id, partition)))
+                .filter(partition ->
+                        missing.apply(partition).stream().anyMatch(id -> access.cannotFetch(id, partition)))
                 .toList();
         return unreached.isEmpty() ? "" : " Followers cannot fetch from the leader on " + leaders(unreached) + ".";
     }
 
-    private boolean cannotFetch(int follower, PartitionView partition) {
-        NodeFacts facts = evidence.nodes().facts().get(follower);
-        NodeHealth health = facts == null ? null : facts.health();
-        return health != null && health.cannotFetchFrom().contains(partition.leader());
-    }
-
-    /** A follower without new records may be in a long fetch, so its silence alone proves nothing. */
     private List<Integer> awaited(PartitionView partition) {
-        ReplicaState state = evidence.leaders().get(Evidence.name(partition));
-        LeaderState leader = state == null ? null : state.asLeader();
-        if (state == null || leader == null) {
-            return List.of();
-        }
-        Stream<Integer> slow = leader.waiting().stream()
-                .filter(write -> write.ageMs() >= NodeFactSource.SLOW_WRITE_MS)
-                .flatMap(write -> write.waitsFor().stream());
-        Stream<Integer> silent = leader.followers().stream()
-                .filter(follower -> NodeFactSource.isLate(follower)
-                        && leader.inSyncReplicas().contains(follower.replicaId())
-                        && (state.lag(follower) > 0 || evidence.nodes().silent().contains(follower.replicaId())))
-                .map(FollowerView::replicaId);
-        return Stream.concat(slow, silent).toList();
+        return Stream.concat(access.slow(partition), access.late(partition).stream())
+                .toList();
     }
 
     private void addUnreadable() {
         add(
                 Cause.RECORDS_DAMAGED,
-                led(state -> !state.damaged().isEmpty()),
+                where(access::isDamaged),
                 names -> "The leader has damaged records in " + Sentences.names(names)
                         + "; readers stop there until they are repaired.");
         List<PartitionView> failing = led(state -> tieringProblem(state) != null);
@@ -211,12 +184,9 @@ final class PartitionFindings {
     }
 
     private void addUnderReplicated() {
-        List<PartitionView> found = where(partition -> {
-            ReplicaState state = evidence.leaders().get(Evidence.name(partition));
-            return partition.leader() != PartitionView.NO_LEADER
-                    && !outOfSync(partition).isEmpty()
-                    && (state == null || !state.isUnderMinIsr());
-        });
+        List<PartitionView> found = where(partition -> partition.leader() != PartitionView.NO_LEADER
+                && !outOfSync(partition).isEmpty()
+                && !access.isUnderMinIsr(partition));
         if (!found.isEmpty()) {
             findings.add(new Finding(
                             Cause.UNDER_REPLICATED,
@@ -231,14 +201,13 @@ final class PartitionFindings {
 
     /** By the leader's word if it has answered. A replica that a reassignment adds is not missing. */
     private List<Integer> outOfSync(PartitionView partition) {
-        ReplicaState state = evidence.leaders().get(Evidence.name(partition));
-        List<Integer> inSync = state == null ? partition.inSyncReplicas() : state.inSyncReplicas();
+        List<Integer> inSync = access.inSync(partition);
         List<Integer> out =
                 partition.replicas().stream().filter(id -> !inSync.contains(id)).toList();
         List<Integer> missing = out.stream()
                 .filter(id -> !partition.addingReplicas().contains(id))
                 .toList();
-        return missing.isEmpty() && state != null && state.isUnderMinIsr() ? out : missing;
+        return missing.isEmpty() && access.isUnderMinIsr(partition) ? out : missing;
     }
 
     private boolean isAskerCutOff() {

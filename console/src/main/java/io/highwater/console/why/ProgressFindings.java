@@ -24,8 +24,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
@@ -102,6 +104,17 @@ final class ProgressFindings {
                     : null;
         }
 
+        /** From the earlier check until now. */
+        CommitProgress.@Nullable Pace lately() {
+            CommitProgress.Mark earlier = earlier();
+            return earlier == null ? null : new CommitProgress.Pace(earlier, new CommitProgress.Mark(0, offset, end()));
+        }
+
+        CommitProgress.@Nullable Pace steadily() {
+            CommitProgress.Pace pace = progress == null ? null : progress.pace();
+            return pace != null && pace.to().offset() < offset ? pace : null;
+        }
+
         boolean moves() {
             CommitProgress.Mark earlier = earlier();
             return earlier != null && earlier.offset() < offset && stalledSince() == null;
@@ -124,11 +137,35 @@ final class ProgressFindings {
         });
     }
 
-    /** Nothing for a group without members, or during a rebalance. */
+    /**
+     * Nothing during a rebalance. Without members, only commits that go on show that a job runs: it may have ended, or an
+     * operator may have moved its offsets.
+     */
     static List<Finding> of(Evidence evidence, GroupDetails details) {
-        return details.group().members() <= 0 || details.rebalance() != null
-                ? List.of()
-                : new ProgressFindings(evidence, details).all();
+        if (details.rebalance() != null) {
+            return List.of();
+        }
+        ProgressFindings group = new ProgressFindings(evidence, details);
+        return details.group().members() > 0
+                ? group.all()
+                : group.rates(Place::steadily, place -> true).stream().toList();
+    }
+
+    /** The partitions of a share group with a member that is at work, in this partition or in another of its own. */
+    static Set<PartitionName> attended(Evidence evidence, GroupDetails details) {
+        return new ProgressFindings(evidence, details).attended();
+    }
+
+    private Set<PartitionName> attended() {
+        Set<PartitionName> busy = new HashSet<>();
+        places.stream().filter(Place::moves).forEach(place -> busy.add(place.name));
+        evidence.unfinished(details.group().id()).stream()
+                .filter(each -> each.idleMs() == 0)
+                .forEach(each -> busy.add(each.partition()));
+        return details.group().assigned().stream()
+                .filter(each -> each.partitions().stream().anyMatch(busy::contains))
+                .flatMap(each -> each.partitions().stream())
+                .collect(Collectors.toSet());
     }
 
     /** Whether a commit has moved lately. */
@@ -216,7 +253,7 @@ final class ProgressFindings {
                 .toList();
         places.removeAll(new HashSet<>(orphans));
         List<Finding> findings = stalls();
-        addRates(findings);
+        rates(Place::lately, Place::moves).ifPresent(findings::add);
         if (knowsOwners && owners.isEmpty()) {
             findings.add(new Finding(
                     Cause.NOT_ASSIGNED,
@@ -283,12 +320,13 @@ final class ProgressFindings {
 
     /** One sentence for each cause, about the partition with the largest lag. */
     private List<Finding> stalls() {
+        Set<PartitionName> attended = isShared ? attended() : Set.of();
         Map<String, List<Finding>> byCause = new LinkedHashMap<>();
         for (Place place : places.stream()
                 .sorted(Comparator.comparingLong(Place::lag).reversed())
                 .toList()) {
             CommitProgress.Mark since = place.stalledSince();
-            Finding found = since == null ? null : stall(place, since);
+            Finding found = since == null ? null : stall(place, since, attended.contains(place.name));
             if (found != null) {
                 byCause.computeIfAbsent(found.cause() + found.trouble(), key -> new ArrayList<>())
                         .add(found);
@@ -305,11 +343,11 @@ final class ProgressFindings {
         return findings;
     }
 
-    private @Nullable Finding stall(Place place, CommitProgress.Mark since) {
+    private @Nullable Finding stall(Place place, CommitProgress.Mark since, boolean isAttended) {
         GroupMember owner = isShared ? null : owners.get(place.name);
         String standing = standing(place, since);
         long waitedMs = Math.min(since.ageMs(), settledMs);
-        boolean lasts = waitedMs >= STALLED_MS;
+        boolean lasts = waitedMs >= (isAttended ? RARE_COMMIT_MS : STALLED_MS);
         if (owner == null) {
             return isStalledBehindRecords(place) ? new Finding(Cause.COMMIT_STALLED, lasts, null, standing) : null;
         }
@@ -408,18 +446,20 @@ final class ProgressFindings {
     }
 
     /** Only for a group that moves. Partitions that stand still count in its rates, and in its lag. */
-    private void addRates(List<Finding> findings) {
+    private Optional<Finding> rates(Function<Place, CommitProgress.@Nullable Pace> measure, Predicate<Place> moves) {
         double committedPerSecond = 0;
         double writtenPerSecond = 0;
         long windowMs = 0;
         long lag = 0;
         for (Place place : places) {
-            CommitProgress.Mark earlier = place.earlier();
+            CommitProgress.Pace pace = measure.apply(place);
             lag += place.offset >= 0 ? place.lag() : 0;
-            if (earlier != null) {
-                committedPerSecond += (place.offset - earlier.offset()) * 1000.0 / earlier.ageMs();
-                writtenPerSecond += Math.max(0, place.end() - earlier.highWatermark()) * 1000.0 / earlier.ageMs();
-                if (place.moves()
+            if (pace != null) {
+                CommitProgress.Mark earlier = pace.from();
+                double seconds = (earlier.ageMs() - pace.to().ageMs()) / 1000.0;
+                committedPerSecond += (pace.to().offset() - earlier.offset()) / seconds;
+                writtenPerSecond += Math.max(0, pace.to().highWatermark() - earlier.highWatermark()) / seconds;
+                if (moves.test(place)
                         && earlier.ageMs() >= BEHIND_MS
                         && earlier.highWatermark() - place.offset > CommitMarks.MARKERS) {
                     windowMs = Math.max(windowMs, earlier.ageMs());
@@ -427,21 +467,20 @@ final class ProgressFindings {
             }
         }
         if (windowMs == 0) {
-            return;
+            return Optional.empty();
         }
         String rates = "In the last " + Phrases.duration(windowMs) + " it committed " + rate(committedPerSecond)
                 + " records a second, while " + rate(writtenPerSecond) + " were written. At these rates it ";
         double gainPerSecond = committedPerSecond - writtenPerSecond;
         if (Math.abs(gainPerSecond) < RATE_NOISE * writtenPerSecond * Math.max(1, RATE_WINDOW_MS / windowMs)) {
             long behindMs = (long) (lag * 1000 / writtenPerSecond);
-            findings.add(new Finding(
+            return Optional.of(new Finding(
                     Cause.STAYS_BEHIND,
                     Math.min(behindMs, settledMs) >= RARE_COMMIT_MS,
                     null,
                     rates + "stays about " + Phrases.duration(behindMs) + " behind."));
-            return;
         }
-        findings.add(
+        return Optional.of(
                 gainPerSecond > 0
                         ? new Finding(
                                 Cause.CATCHING_UP,

@@ -23,9 +23,6 @@ import org.slf4j.LoggerFactory;
  * is reported once, and each cause once for a group in one check. It also notes where the groups stand. One thread.
  */
 public final class SetbackWatch {
-    /** How often it looks. A transaction or record that holds a group back for less may get no event. */
-    public static final long PERIOD_MS = 15_000;
-
     /** More setbacks are not remembered, and get no event. */
     private static final int MAX_KNOWN = 20_000;
 

@@ -19,6 +19,7 @@ import io.highwater.console.why.Evidence.LongTransaction;
 import io.highwater.coordination.history.GroupCause;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,6 +37,9 @@ final class Setbacks {
 
     /** For how long records have waited behind each commit. */
     private final Map<PartitionName, Long> waitingMs = new HashMap<>();
+
+    /** Where the commit has moved lately. */
+    private final Set<PartitionName> moved = new HashSet<>();
 
     /**
      * One cause in one partition.
@@ -62,6 +66,9 @@ final class Setbacks {
             CommitProgress.Mark since = each.waiting();
             if (since != null && since.offset() == committed.getOrDefault(each.partition(), -1L)) {
                 waitingMs.put(each.partition(), since.ageMs());
+            }
+            if (each.earlier().offset() < committed.getOrDefault(each.partition(), -1L)) {
+                moved.add(each.partition());
             }
         }
     }
@@ -101,7 +108,9 @@ final class Setbacks {
         found.add(pendingOffsets());
         found.add(Beginnings.of(evidence, details));
         found.add(Beginnings.reset(evidence, details));
-        evidence.unfinished(details.group().id()).forEach(record -> found.add(unacknowledged(record)));
+        List<UnfinishedRecord> unfinished = evidence.unfinished(details.group().id());
+        Set<PartitionName> attended = unfinished.isEmpty() ? Set.of() : ProgressFindings.attended(evidence, details);
+        unfinished.forEach(record -> found.add(unacknowledged(record, attended.contains(record.partition()))));
         evidence.missedReads().forEach(read -> found.add(missed(read)));
         List<Setback> all = new ArrayList<>();
         for (Setback each : found) {
@@ -158,19 +167,24 @@ final class Setbacks {
                         open.hangs());
     }
 
-    private Setback unacknowledged(UnfinishedRecord record) {
+    /** A slow member holds records. One that hangs loses its locks, and fetches nothing again. */
+    private Setback unacknowledged(UnfinishedRecord record, boolean isAttended) {
         GroupMember holder = details.members().stream()
                 .filter(member -> member.memberId().equals(record.memberId()))
                 .findFirst()
                 .orElse(null);
         String subject = "the record at offset " + record.offset() + " of " + record.partition();
         String who = holder == null ? "a member that has gone" : Sentences.member(holder);
+        boolean isLeft = !isAttended && record.idleMs() >= ProgressFindings.SILENT_MS;
         String whereabouts = switch (record.state()) {
             case "ACQUIRED" -> who + " holds it and has not acknowledged it";
             case "ARCHIVING" -> "it waits for the dead-letter queue";
-            default -> "it waits to be delivered again";
+            default ->
+                "it waits to be delivered again"
+                        + (isLeft ? ", but the group has not fetched it for at least " + duration(record.idleMs()) : "")
+                        + (holder == null ? "" : ". It was last held by " + who);
         };
-        boolean fails = record.full() || record.deliveryCount() > 1;
+        boolean fails = isLeft || record.full() || record.deliveryCount() > 1;
         return new Setback(
                 subject,
                 Sentences.of(subject + " has been unfinished for at least " + duration(record.ageMs())
@@ -187,6 +201,10 @@ final class Setbacks {
     private @Nullable Setback deletedRecords(PartitionName name, PartitionBounds leader) {
         Long offset = committed.get(name);
         if (offset == null || offset >= leader.logStartOffset()) {
+            return null;
+        }
+        // The leader was asked after the coordinator, and Kafka Streams deletes what it has just committed.
+        if (details.group().members() > 0 && moved.contains(name)) {
             return null;
         }
         String clause = deleted(name, offset, leader.logStartOffset()) + " before the group committed them as read";

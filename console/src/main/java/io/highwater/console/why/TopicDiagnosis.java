@@ -98,6 +98,7 @@ final class TopicDiagnosis {
         String description = size + ". " + readers(groups.size());
         return WhyReport.of(
                 evidence,
+                Impact.ofTopic(evidence, views),
                 isWell ? size + Reassurance.TOPIC + ". " + readers(groups.size()) + Reassurance.UNSEEN : description,
                 description,
                 findings,

@@ -6,6 +6,7 @@ import io.highwater.broker.inspection.Cause;
 import io.highwater.broker.inspection.GroupEventReport;
 import io.highwater.broker.inspection.GroupMember;
 import io.highwater.broker.inspection.Note;
+import io.highwater.console.view.Coverage;
 import io.highwater.coordination.history.Phrases;
 import java.util.List;
 import java.util.Set;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The answer about a group, a topic or the cluster. Its sentences are one line each, without control characters.
  *
- * @param summary what state it is in
+ * @param summary what state it is in, after the impact
  * @param findings what holds now, then what happened lately
  * @param gaps what this answer may lack, and why
  * @param events the newest first, at most {@link #MAX_EVENTS}
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param severity {@link #CRITICAL}, "warning" if only clients, groups or restores of topics have trouble, or {@link #OK}
  * @param description the summary without its verdict, for those who know more than the brokers
  * @param brief the findings and gaps for people; null if they are the same
+ * @param impact the sentence that says what clients cannot do; null if there is none
  */
 public record WhyReport(
         String summary,
@@ -33,7 +35,9 @@ public record WhyReport(
         @Nullable Advertised advertised,
         String severity,
         String description,
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Brief brief) {
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Brief brief,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String impact,
+        Coverage coverage) {
     /** More events are not listed. */
     public static final int MAX_EVENTS = 100;
 
@@ -49,24 +53,30 @@ public record WhyReport(
 
     /** With a summary that has no verdict, and without addresses. Nothing is merged. */
     public WhyReport(String summary, List<Finding> findings, List<String> gaps, List<GroupEventReport> events) {
-        this(summary, findings, gaps, events, null, severityOf(findings), summary, null);
+        this(summary, findings, gaps, events, null, severityOf(findings), summary, null, null, Coverage.of(0, gaps));
     }
 
+    /** @param impact counts only if a finding is critical, and so names its cause */
     static WhyReport of(
             Evidence evidence,
+            @Nullable String impact,
             String summary,
             String description,
             List<Finding> findings,
             List<GroupEventReport> events) {
+        String severity = severityOf(findings);
+        String first = severity.equals(CRITICAL) ? impact : null;
         return new WhyReport(
-                summary,
+                first == null ? summary : first + " " + summary,
                 findings,
                 evidence.gaps(),
                 events,
                 null,
-                severityOf(findings),
+                severity,
                 description,
-                Brief.of(evidence, findings));
+                Brief.of(evidence, findings),
+                first,
+                Coverage.of(evidence.wallMs(), evidence.gaps()));
     }
 
     static String severityOf(List<Finding> findings) {
@@ -103,19 +113,29 @@ public record WhyReport(
         List<Finding> rest = change.apply(findings.stream()).toList();
         String now = severityOf(rest);
         Brief merged = new Brief(change.apply(shown().findings().stream()).toList(), shown().gaps());
+        boolean holds = now.equals(severity);
         return new WhyReport(
-                now.equals(severity) ? summary : description, rest, gaps, events, advertised, now, description, merged);
+                holds ? summary : description,
+                rest,
+                gaps,
+                events,
+                advertised,
+                now,
+                description,
+                merged,
+                holds ? impact : null,
+                coverage);
     }
 
     /** The brief form still stands for all findings. */
     WhyReport without(Set<Finding> unlisted) {
         List<Finding> rest =
                 findings.stream().filter(each -> !unlisted.contains(each)).toList();
-        return new WhyReport(summary, rest, gaps, events, advertised, severity, description, shown());
+        return new WhyReport(summary, rest, gaps, events, advertised, severity, description, shown(), impact, coverage);
     }
 
-    WhyReport with(Advertised addresses) {
-        return new WhyReport(summary, findings, gaps, events, addresses, severity, description, brief);
+    WhyReport with(Advertised addresses, Coverage covered) {
+        return new WhyReport(summary, findings, gaps, events, addresses, severity, description, brief, impact, covered);
     }
 
     /**

@@ -2,6 +2,7 @@ package io.highwater.console.why;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.broker.config.TopicSettings;
 import io.highwater.broker.inspection.AssignedMember;
 import io.highwater.broker.inspection.CoordinatedGroup;
 import io.highwater.broker.inspection.CoordinatedTransaction;
@@ -111,6 +112,68 @@ class GroupDiagnosisTest {
     void anAbandonedGroupIsNoTroubleAlsoWhenItsRecordsExpire() {
         assertThat(troubles(600, 0, () -> logStart = end() / 2)).isEmpty();
         assertThat(report().findings()).extracting(Finding::cause).contains("NO_MEMBERS", "RECORDS_DELETED", "LAG");
+    }
+
+    /** Flink assigns itself partitions, and commits at each checkpoint. */
+    @ParameterizedTest
+    @CsvSource({"2, 1", "2, 5", "10, 1", "20, 5", "60, 1", "60, 5", "290, 1"})
+    void aJobWithoutMembersThatFallsBehindIsTroubleUntilItEnds(int period, int perSecond) {
+        long gap = Math.max(15, period);
+        long ends = 20 * gap;
+        for (int phase = 0; phase < 15; phase += 7) {
+            GroupDiagnosisTest job = new GroupDiagnosisTest();
+            NavigableMap<Long, String> troubles = job.troubles(ends + 6 * gap, phase, () -> {
+                job.committed = job.second % period == 0 && job.second <= ends ? perSecond * job.second : job.committed;
+            });
+
+            assertThat(LongStream.range(10 * gap, ends)).allMatch(at -> "FALLING_BEHIND".equals(troubles.get(at)));
+            assertThat(troubles.lastKey()).isLessThan(ends + 2 * gap + 20);
+        }
+    }
+
+    /** It begins with a backlog, and ends at any moment. At 10 records a second it stays 100 s behind. */
+    @ParameterizedTest
+    @CsvSource({"1, 10", "1, 12", "1, 1000", "20, 12", "59, 12", "59, 1000", "61, 1000"})
+    void aJobWithoutMembersThatIsFastEnoughIsNoTroubleAlsoWhenItEnds(int period, int perSecond) {
+        for (int last = 400; last < 460; last += 7) {
+            GroupDiagnosisTest job = new GroupDiagnosisTest();
+            int ends = last;
+
+            assertThat(job.troubles(600, 0, () -> {
+                        if (job.second > 100 && job.second <= ends && job.second % period == 0) {
+                            job.committed = Math.min(job.end(), perSecond * (job.second - 100));
+                        }
+                    }))
+                    .isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 20", "2, 20", "2, 100", "8, 400"})
+    void aGroupThatIsResetByHandIsNoTrouble(int times, int period) {
+        assertThat(troubles((times + 5L) * period + 100, 0, () -> {
+                    committed = Math.min(times, Math.max(0, second - 100) / period);
+                }))
+                .isEmpty();
+    }
+
+    @Test
+    void recordsThatAMemberDeletesAfterItsNextCommitAreNotLost() {
+        isMember = true;
+        assertThat(troubles(60, 0, () -> committed = end())).isEmpty();
+
+        logStart = end();
+
+        assertThat(report().findings()).extracting(Finding::cause).doesNotContain("RECORDS_DELETED");
+    }
+
+    @Test
+    void noSkipIsClaimedJustAfterAChangeOfLeader() {
+        runFor(1, 2);
+        answers.add(new OffsetAnswer(0, "NO_COMMIT", "g", "orders", 0, -1, -1, "app", MEMBER.host()));
+        answers.add(new OffsetAnswer(5_000, "LATEST", "", "orders", 0, 664, 0, "app", MEMBER.host(), true));
+
+        assertThat(report().findings()).noneMatch(each -> each.text().contains("skipped"));
     }
 
     /** Each step is a kind of answer, and its time in seconds after the member has joined. */
@@ -237,6 +300,7 @@ class GroupDiagnosisTest {
                 List.of());
         return new Evidence(
                 ClusterImage.empty(),
+                new TopicSettings(setting -> null),
                 second * 1_000,
                 new Evidence.Nodes(1, new QuorumState(1, List.of()), Set.of(), Map.of(1, node), Map.of(), Map.of()),
                 Map.of(

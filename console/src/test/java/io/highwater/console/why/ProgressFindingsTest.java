@@ -2,6 +2,7 @@ package io.highwater.console.why;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.broker.config.TopicSettings;
 import io.highwater.broker.inspection.AssignedMember;
 import io.highwater.broker.inspection.CoordinatedGroup;
 import io.highwater.broker.inspection.GroupFacts;
@@ -140,6 +141,7 @@ class ProgressFindingsTest {
         return ProgressFindings.of(
                 new Evidence(
                         ClusterImage.empty(),
+                        new TopicSettings(setting -> null),
                         0,
                         nodes,
                         Map.of(),

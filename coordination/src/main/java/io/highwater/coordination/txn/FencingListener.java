@@ -8,7 +8,9 @@ import java.util.function.ObjIntConsumer;
  *
  * @param onTimedOut also gets the timeout, in milliseconds
  * @param onReplaced a new producer takes the id
+ * @param onCommittedAgain a commit has raised the epoch, and is repeated in an older version of EndTxn
  */
-public record FencingListener(ObjIntConsumer<String> onTimedOut, Consumer<String> onReplaced) {
-    public static final FencingListener NONE = new FencingListener((id, timeoutMs) -> {}, id -> {});
+public record FencingListener(
+        ObjIntConsumer<String> onTimedOut, Consumer<String> onReplaced, Consumer<String> onCommittedAgain) {
+    public static final FencingListener NONE = new FencingListener((id, timeoutMs) -> {}, id -> {}, id -> {});
 }

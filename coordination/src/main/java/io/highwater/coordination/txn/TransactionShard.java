@@ -230,6 +230,11 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
             return answer(ProducerAnswer.of(Errors.INVALID_PRODUCER_ID_MAPPING));
         }
         if (producer.epoch() != present.epoch()) {
+            if (producer.next().equals(present)
+                    && state.clientVersion() >= TransactionState.BUMPS_EPOCH
+                    && state.status().outcome() == TransactionResult.COMMIT) {
+                fencing.onCommittedAgain().accept(id);
+            }
             return answer(ProducerAnswer.of(Errors.PRODUCER_FENCED));
         }
         if (state.status() == TransactionStatus.ONGOING) {

@@ -8,6 +8,7 @@ import io.highwater.broker.security.TestCertificate;
 import io.highwater.broker.security.TestCertificates;
 import io.highwater.itests.rig.Clients;
 import io.highwater.itests.rig.Ports;
+import io.highwater.itests.rig.RawRequests;
 import io.highwater.testkit.HighwaterTestCluster;
 import io.highwater.testkit.TestBroker;
 import io.vertx.core.json.JsonObject;
@@ -40,8 +41,12 @@ import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.message.EndTxnRequestData;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.kafka.common.requests.EndTxnRequest;
+import org.apache.kafka.common.requests.EndTxnResponse;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
@@ -349,6 +354,34 @@ class CommonTroublesIT {
         assertThatThrownBy(first::commitTransaction);
 
         assertNamed("topic", "twins", "PRODUCER_FENCED", "the same transactional.id");
+    }
+
+    @Test
+    void aCommitIsRepeatedInAnOlderVersion() throws Exception {
+        topic("again");
+        KafkaProducer<String, String> producer = producer("again", "transactional.id", "again");
+        producer.initTransactions();
+        producer.beginTransaction();
+        send(producer, "again", "value").get();
+        var open = Clients.admin(plain)
+                .describeTransactions(List.of("again"))
+                .description("again")
+                .get();
+        producer.commitTransaction();
+        var commit = new EndTxnRequestData()
+                .setTransactionalId("again")
+                .setProducerId(open.producerId())
+                .setProducerEpoch((short) open.producerEpoch())
+                .setCommitted(true);
+
+        assertThat(RawRequests.ask(
+                                plain.broker(open.coordinatorId()).address(),
+                                new EndTxnRequest.Builder(commit, false).build(),
+                                EndTxnResponse.class)
+                        .error())
+                .isEqualTo(Errors.PRODUCER_FENCED);
+
+        assertNamed("topic", "again", "PRODUCER_FENCED", "was already committed");
     }
 
     @Test

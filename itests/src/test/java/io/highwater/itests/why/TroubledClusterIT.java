@@ -56,12 +56,14 @@ class TroubledClusterIT {
 
             cluster.broker(2).kill();
             String lost =
-                    "(?s)^! No active controller: 1 of 3 voters answers node 1, and 2 are needed. Start controllers 2 and 3.*"
+                    "(?s)^! (Clients|The group) cannot [^\n]*, as far as node 1 can see.\n! No active controller: 1 of 3 voters answers node 1, and 2 are needed. Start controllers 2 and 3.*"
                             + "\n\\? This answer may be incomplete. Broker 2 does not answer at [^ ]* the connection is refused.*";
             String stranded = "orders-1 .*led by broker 2, from which no answer comes.*";
             String waiting =
-                    "In orders-0.* writes with acks=all wait for the replicas on broker 2.* without an active controller";
+                    "In orders-0.* writes with acks=all wait for the replicas on broker 2, which are in the ISR";
             awaitCluster(stage, lost + stranded + waiting);
+            assertThat(stage.whyCluster())
+                    .startsWith("! Clients cannot write with acks=all to any of the 5 partitions, read from ");
             assertThat(stage.why("topic").out())
                     .containsPattern(lost + stranded + waiting)
                     .doesNotContain(REASSURANCE);
@@ -76,7 +78,8 @@ class TroubledClusterIT {
                                     "--bootstrap-server",
                                     cluster.broker(1).address())
                             .out())
-                    .containsPattern(lost + "knows no topic \"new\", but its metadata may be out of date");
+                    .containsPattern(
+                            "(?s)^! No active controller: 1 of 3 voters.*knows no topic \"new\", but its metadata may be out of date");
 
             cluster.startAll();
             awaitCluster(stage, "No trouble was found");

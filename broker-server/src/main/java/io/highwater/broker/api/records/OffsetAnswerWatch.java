@@ -5,7 +5,9 @@ import io.highwater.broker.api.RequestRouter;
 import io.highwater.broker.inspection.journal.OffsetAnswer;
 import io.highwater.broker.inspection.journal.OffsetAnswers;
 import io.highwater.broker.partition.Partition;
+import io.highwater.broker.partition.RoleView;
 import io.highwater.broker.replicas.Partitions;
+import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.controlplane.TopicView;
@@ -139,10 +141,15 @@ public record OffsetAnswerWatch(OffsetAnswers answers, Partitions partitions, Su
                                     each.offset(),
                                     partition.logStartOffset(),
                                     request.clientId(),
-                                    host(request)));
+                                    host(request),
+                                    isNewLeader(partition.role())));
                 }
             }
         }
+    }
+
+    private static boolean isNewLeader(RoleView role) {
+        return role.leaderEpoch() > 0 && Clock.SYSTEM.monotonicMs() - role.leadsSinceMs() < OffsetAnswers.KEPT_MS;
     }
 
     private static String kindOf(long timestamp) {

@@ -220,6 +220,7 @@ public final class SharePartition {
                 records.endOffset(),
                 records.unfinishedCount(partition.logStartOffset(), partition.highWatermark()),
                 records.endOffset() - records.startOffset() >= limits().maxInFlight(),
+                records.nextDeadlineMs().isPresent(),
                 records.oldest());
     }
 

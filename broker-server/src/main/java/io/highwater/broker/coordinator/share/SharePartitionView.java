@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param endOffset no record from here on was delivered
  * @param lag offsets from the log start to the high watermark that are not finished
  * @param isFull whether no new record is delivered until the oldest is finished
+ * @param isAnyHeld whether a member holds a record
  * @param oldest null if no record is in flight
  */
 public record SharePartitionView(
@@ -20,4 +21,5 @@ public record SharePartitionView(
         long endOffset,
         long lag,
         boolean isFull,
+        boolean isAnyHeld,
         @Nullable OldestRecord oldest) {}

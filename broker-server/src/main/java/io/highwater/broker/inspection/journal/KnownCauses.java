@@ -67,6 +67,14 @@ public final class KnownCauses {
                 "Another producer has started with the same transactional.id. Give each one that runs its own.");
     }
 
+    public void onCommittedAgain(String transactionalId) {
+        add(
+                new Subject("", "", "", transactionalId),
+                true,
+                "The transaction was already committed, so no record is lost. That commit raised the producer's epoch,"
+                        + " and an EndTxn before version 5 cannot repeat it. Flink may send one when it recovers.");
+    }
+
     /** Only a failure replaces a failure. An application whose transaction has timed out creates another producer, too. */
     private synchronized void add(Subject subject, boolean isFailure, String text) {
         Entry before = entries.get(subject);

@@ -10,6 +10,8 @@ import io.highwater.coordination.history.Phrases;
  * @param group empty for the answer to ListOffsets, which names none
  * @param offset -1 with {@link #NO_COMMIT}
  * @param logStartOffset at that time; -1 with {@link #NO_COMMIT}
+ * @param byNewLeader whether the partition has just had another leader, or this one has restarted, so that earlier
+ *     answers may be lost
  */
 public record OffsetAnswer(
         long wallMs,
@@ -20,7 +22,8 @@ public record OffsetAnswer(
         long offset,
         long logStartOffset,
         String clientId,
-        String host) {
+        String host,
+        boolean byNewLeader) {
     /** The coordinator has no offset of the group. */
     public static final String NO_COMMIT = "NO_COMMIT";
 
@@ -37,5 +40,19 @@ public record OffsetAnswer(
     public OffsetAnswer {
         group = Phrases.cut(group);
         clientId = Phrases.cut(clientId);
+    }
+
+    /** One that does not depend on earlier answers. */
+    public OffsetAnswer(
+            long wallMs,
+            String kind,
+            String group,
+            String topic,
+            int partition,
+            long offset,
+            long logStartOffset,
+            String clientId,
+            String host) {
+        this(wallMs, kind, group, topic, partition, offset, logStartOffset, clientId, host, false);
     }
 }

@@ -16,7 +16,7 @@ public final class OffsetAnswers {
     public static final int MAX_PARTITIONS = 32;
 
     static final int MAX_CONNECTIONS = 32;
-    static final long KEPT_MS = 60_000;
+    public static final long KEPT_MS = 60_000;
 
     /** The oldest first. */
     private final Map<String, Map<TopicPartition, List<OffsetAnswer>>> byConnection = new LinkedHashMap<>();

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Remembers where the groups of this coordinator stood at its regular checks. Any thread. */
@@ -15,11 +16,20 @@ public final class CommitMarks {
     /** A consumer that has read everything may have committed the offset of a transaction's marker, or of two. */
     public static final int MARKERS = 2;
 
+    /** How often groups are checked. A transaction or record that holds a group back for less may get no event. */
+    public static final long PERIOD_MS = 15_000;
+
     /** Rates are measured over once to twice this time. */
     private static final long WINDOW_MS = 29_000;
 
     /** Marks are dropped if the checks have paused for so long, because the commit may have moved and come back. */
     private static final long MAX_PAUSE_MS = 120_000;
+
+    /** A client that commits more rarely has no pace. */
+    private static final long MAX_COMMIT_GAP_MS = 330_000;
+
+    /** So many commits in a row make a pace. An operator who resets a group makes fewer. */
+    private static final int PACE_COMMITS = 4;
 
     private final LongSupplier monotonicMs;
     private volatile Map<String, Map<PartitionName, Marks>> byGroup = Map.of();
@@ -38,7 +48,8 @@ public final class CommitMarks {
         }
     }
 
-    private record Marks(@Nullable Mark waiting, Mark older, Mark newer, Mark last) {}
+    /** @param commits the last checks that found a new commit, the oldest first */
+    private record Marks(@Nullable Mark waiting, Mark older, Mark newer, Mark last, List<Mark> commits) {}
 
     /** Knows no group yet. */
     public CommitMarks(LongSupplier monotonicMs) {
@@ -63,14 +74,38 @@ public final class CommitMarks {
                 || now.offset < before.last.offset
                 || now.highWatermark < before.last.highWatermark
                 || nowMs - before.last.atMs > MAX_PAUSE_MS) {
-            return new Marks(waiting, now, now, now);
+            return new Marks(waiting, now, now, now, List.of(now));
         }
         if (waiting != null && before.waiting != null && isSameWait(before.waiting, now)) {
             waiting = before.waiting;
         }
+        List<Mark> commits = now.offset == before.last.offset ? before.commits : with(before.commits, now);
         return nowMs - before.newer.atMs >= WINDOW_MS
-                ? new Marks(waiting, before.newer, now, now)
-                : new Marks(waiting, before.older, before.newer, now);
+                ? new Marks(waiting, before.newer, now, now, commits)
+                : new Marks(waiting, before.older, before.newer, now, commits);
+    }
+
+    private static List<Mark> with(List<Mark> commits, Mark now) {
+        Mark last = commits.get(commits.size() - 1);
+        if (last.offset < 0 || now.atMs - last.atMs > MAX_COMMIT_GAP_MS) {
+            return List.of(now);
+        }
+        return Stream.concat(commits.stream().skip(commits.size() == PACE_COMMITS ? 1 : 0), Stream.of(now))
+                .toList();
+    }
+
+    /** A commit is overdue once a check has missed it after the usual time between two, and a quarter more. */
+    private static CommitProgress.@Nullable Pace pace(Marks marks, long nowMs) {
+        if (marks.commits.size() < PACE_COMMITS) {
+            return null;
+        }
+        Mark from = marks.commits.get(0);
+        Mark newest = marks.commits.get(PACE_COMMITS - 1);
+        long usualMs = (newest.atMs - from.atMs) / (PACE_COMMITS - 1);
+        return marks.last.atMs - newest.atMs > usualMs + usualMs / 4
+                ? null
+                : new CommitProgress.Pace(
+                        from.report(nowMs), marks.commits.get(PACE_COMMITS - 2).report(nowMs));
     }
 
     /** What waited may have been only markers. Then the wait begins with the next record. */
@@ -89,7 +124,10 @@ public final class CommitMarks {
                     || marks.older.highWatermark != marks.last.highWatermark
                     || marks.older.offset != marks.last.offset) {
                 progress.add(new CommitProgress(
-                        partition, waiting == null ? null : waiting.report(nowMs), marks.older.report(nowMs)));
+                        partition,
+                        waiting == null ? null : waiting.report(nowMs),
+                        marks.older.report(nowMs),
+                        pace(marks, nowMs)));
             }
         });
         return progress;

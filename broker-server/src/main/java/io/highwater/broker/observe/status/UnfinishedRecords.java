@@ -4,6 +4,7 @@ import io.highwater.broker.coordinator.share.SharePartitionView;
 import io.highwater.broker.inspection.PartitionName;
 import io.highwater.broker.inspection.UnfinishedRecord;
 import io.highwater.coordination.delivery.OldestRecord;
+import io.highwater.coordination.delivery.RecordState;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -11,6 +12,7 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the records that hold share groups back in the partitions led here. A record's age counts from the first look
@@ -24,9 +26,13 @@ public final class UnfinishedRecords {
     private final LongSupplier monotonicMs;
 
     /** Only what the last look found. Guarded by this. */
-    private Map<Key, Long> firstSeenMs = Map.of();
+    private Map<Key, Seen> known = Map.of();
 
     private record Key(String group, TopicPartition partition, long offset) {}
+
+    /** @param idleSinceMs the first look after which nothing was seen to be held, and this record was not delivered */
+    private record Seen(
+            long sinceMs, int deliveryCount, @Nullable String holder, boolean isIdle, long idleSinceMs) {}
 
     /** Looks at nothing yet. */
     public UnfinishedRecords(Supplier<List<SharePartitionView>> views, LongSupplier monotonicMs) {
@@ -36,7 +42,7 @@ public final class UnfinishedRecords {
 
     synchronized List<UnfinishedRecord> look() {
         long nowMs = monotonicMs.getAsLong();
-        Map<Key, Long> seen = new HashMap<>();
+        Map<Key, Seen> seen = new HashMap<>();
         List<UnfinishedRecord> found = new ArrayList<>();
         for (SharePartitionView view : views.get()) {
             OldestRecord oldest = view.oldest();
@@ -44,9 +50,9 @@ public final class UnfinishedRecords {
                 continue;
             }
             Key key = new Key(view.group(), view.partition(), oldest.offset());
-            long sinceMs = firstSeenMs.getOrDefault(key, nowMs);
-            seen.put(key, sinceMs);
-            if (nowMs - sinceMs >= HOLDS_BACK_MS) {
+            Seen now = next(known.get(key), oldest, view.isAnyHeld(), nowMs);
+            seen.put(key, now);
+            if (nowMs - now.sinceMs >= HOLDS_BACK_MS) {
                 found.add(new UnfinishedRecord(
                         view.group(),
                         new PartitionName(
@@ -54,12 +60,27 @@ public final class UnfinishedRecords {
                         oldest.offset(),
                         oldest.state().name(),
                         oldest.deliveryCount(),
-                        oldest.member(),
-                        nowMs - sinceMs,
-                        view.isFull()));
+                        now.holder,
+                        nowMs - now.sinceMs,
+                        view.isFull(),
+                        nowMs - now.idleSinceMs));
             }
         }
-        firstSeenMs = seen;
+        known = seen;
         return found;
+    }
+
+    private static Seen next(@Nullable Seen before, OldestRecord oldest, boolean isAnyHeld, long nowMs) {
+        boolean isIdle = oldest.state() == RecordState.AVAILABLE && !isAnyHeld;
+        if (before == null) {
+            return new Seen(nowMs, oldest.deliveryCount(), oldest.member(), isIdle, nowMs);
+        }
+        boolean isSameDelivery = before.deliveryCount == oldest.deliveryCount();
+        return new Seen(
+                before.sinceMs,
+                oldest.deliveryCount(),
+                oldest.member() == null && isSameDelivery ? before.holder : oldest.member(),
+                isIdle,
+                isIdle && before.isIdle && isSameDelivery ? before.idleSinceMs : nowMs);
     }
 }

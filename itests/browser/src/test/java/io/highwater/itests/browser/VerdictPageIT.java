@@ -73,6 +73,9 @@ class VerdictPageIT {
 
             cluster.broker(2).kill();
             assertThat(page.locator("#verdict-lines li").first()).containsText("No active controller: 1 of 3 voters");
+            assertThat(page.locator("#verdict-summary"))
+                    .containsText(Pattern.compile("^Clients cannot write with acks=all to any of the 2 partitions"));
+            assertThat(page.locator("#verdict-summary")).isInViewport();
             assertThat(page.locator("#verdict-lines")).containsText("writes with acks=all wait");
             assertThat(page.locator("#sum-controller")).hasText("none");
             assertThat(page.locator("#sum-offline")).hasText("not known");
