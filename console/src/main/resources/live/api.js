@@ -24,22 +24,22 @@ const TIMEOUT_MS = 35_000;
 
 /**
  * SettingsRoute.Entry.
- * @typedef {{name: string, value: string | null, own: boolean}} Setting
+ * @typedef {{name: string, value: string | null, own: boolean, defaultValue: string | null}} Setting
  */
 
 /**
  * UsageReport.
  * @typedef {{recordsIn: number, bytesIn: number, bytesOut: number}} Rates
- * @typedef {{name: string, records: number, bytes: number, replicatedBytes: number, rates: Rates | null}} TopicUsage
+ * @typedef {{name: string, records: number, bytes: number, replicatedBytes: number, rates: Rates | null, unknownPartitions: number}} TopicUsage
  * @typedef {{path: string, online: boolean, freeBytes: number, totalBytes: number, fullOf: string[]}} Directory
- * @typedef {{complete: boolean, brokers: {id: number, directories: Directory[], trouble: string | null}[], topics: TopicUsage[]}} Usage
+ * @typedef {{coverage: Coverage, brokers: {id: number, directories: Directory[], trouble: string | null}[], topics: TopicUsage[]}} Usage
  */
 
 /**
  * HistoryReport.
  * @typedef {{wallMs: number, values: Record<string, number | undefined>, missing: number[]}} Point
  * @typedef {{wallMs: number, kind: string, number: number}} Mark
- * @typedef {{stepMs: number, topicId: string | null, points: Point[], marks: Mark[], gaps: string[]}} History
+ * @typedef {{stepMs: number, topicId: string | null, points: Point[], marks: Mark[], coverage: Coverage}} History
  */
 
 /**
@@ -57,15 +57,29 @@ const TIMEOUT_MS = 35_000;
  * @typedef {P extends `/api/records/${string}/${number}/${number}?as=shown&${string}` ? Shown
  *   : P extends `/api/records/${string}/${string}` ? unknown
  *   : P extends `/api/records/${string}` ? Step
- *   : P extends `/api/settings/${string}` ? {settings: Setting[]}
+ *   : P extends `/api/settings/${string}` ? {settings: Setting[], coverage: Coverage}
  *   : P extends `/api/history?${string}` ? History
- *   : P extends '/api/usage' ? Usage
+ *   : P extends '/api/usage' | `/api/usage?${string}` ? Usage
  *   : P extends '/api/why' | `/api/why?${string}` ? Report
  *   : unknown} Answer
  */
 
+let hearing = new AbortController();
+
 /**
- * One whole answer of the API; fails with the broker's own sentence.
+ * While the broker is silent, requests fail at once, except commands and those with a signal of their own.
+ * @param {boolean} isSilent
+ */
+export function setSilent(isSilent) {
+  if (isSilent) {
+    hearing.abort();
+  } else if (hearing.signal.aborted) {
+    hearing = new AbortController();
+  }
+}
+
+/**
+ * One whole answer of the API; fails with the broker's own sentence, and the status as its cause.
  * @template {string} P
  * @param {P} path
  * @param {RequestInit & {timeoutMs?: number}} options
@@ -95,12 +109,12 @@ async function request(path, { timeoutMs = TIMEOUT_MS, signal, ...options }, rea
   const fail = (otherwise) => {
     throw new Error(timeout.aborted ? `the broker has not answered in ${timeoutMs / 1000} s` : otherwise);
   };
-  const response = await fetch(path, { cache: 'no-store', ...options, signal: signal ? AbortSignal.any([signal, timeout]) : timeout })
+  const response = await fetch(path, { cache: 'no-store', ...options, signal: AbortSignal.any([timeout, ...(options.method ? [] : [signal ?? hearing.signal])]) })
     .catch(() => fail('the broker does not answer'));
   if (!response.ok) {
     /** @type {{error?: string}} */
     const refusal = await response.json().catch(() => ({}));
-    throw new Error(refusal.error ?? `The broker answered ${response.status}`);
+    throw new Error(refusal.error ?? `The broker answered ${response.status}`, { cause: response.status });
   }
   return read(response).catch(() => fail('the answer was cut off'));
 }

@@ -3,7 +3,7 @@
 import { byId, h, mark, say } from './dom.js';
 import { inTrouble, RackLines } from './racks.js';
 import { freeSpace } from './usage.js';
-import { brokerState, count } from './words.js';
+import { brokerState, count, UNKNOWN } from './words.js';
 
 const SHAPES = { RUNNING: '●', FENCED: '■', SHUTTING_DOWN: '◐', UNREACHABLE: '?' };
 /** Two rows of cards on a laptop. A larger cluster gets a line for each rack instead. */
@@ -78,11 +78,12 @@ export class Brokers {
 
   /** The broker that has counted them may itself be missing now. */
   onLost() {
+    document.querySelectorAll('.summary dd').forEach((each) => figure(each.id, UNKNOWN, false));
     figure('sum-brokers', 'not known', true);
   }
 
   #sum(report) {
-    const total = (of) => report.topics.reduce((sum, topic) => sum + topic[of], 0);
+    const total = (of) => report.totals[of];
     const running = report.brokers.filter((broker) => broker.state === 'RUNNING').length;
     const isStale = report.controller < 0;
     // Only a controller can tell a slow broker from a dead one.
@@ -90,12 +91,11 @@ export class Brokers {
     figure('sum-brokers', isUnsure ? 'not known' : `${running} of ${report.brokers.length}`, isUnsure || running < report.brokers.length);
     const isBroker = report.brokers.some((broker) => broker.id === report.controller);
     figure('sum-controller', isStale ? 'none' : `${isBroker ? 'broker' : 'node'} ${report.controller}`, isStale);
-    figure('sum-partitions', total('partitions').toLocaleString('en') + (report.more ? '+' : ''), false);
+    figure('sum-partitions', total('partitions').toLocaleString('en'), false);
     // Without a controller, nobody records that a leader or a replica has gone.
     figure('sum-under', isStale ? 'not known' : total('underReplicated').toLocaleString('en'), isStale || (total('underReplicated') > 0 && 'warning'));
     // A topic with one replica is always at its minimum, which is no news.
-    const hasFallenToMinimum = report.topics.some((topic) => topic.atMinIsr > 0 && topic.underReplicated > 0);
-    figure('sum-at-min', isStale ? 'not known' : total('atMinIsr').toLocaleString('en'), isStale || (hasFallenToMinimum && 'warning'));
+    figure('sum-at-min', isStale ? 'not known' : total('atMinIsr').toLocaleString('en'), isStale || (report.totals.fallenToMinIsr && 'warning'));
     figure('sum-under-min', isStale ? 'not known' : total('underMinIsr').toLocaleString('en'), isStale || total('underMinIsr') > 0);
     figure('sum-offline', isStale ? 'not known' : total('offline').toLocaleString('en'), isStale || total('offline') > 0);
   }
@@ -136,6 +136,7 @@ class Item {
 
   update(broker, report) {
     mark(this.element, 'data-state', broker.state);
+    mark(this.element, 'data-late', broker.late);
     mark(this.element, 'data-broker', broker.id);
     mark(this.#space, 'data-space', broker.id);
     mark(this.#trouble, 'data-trouble-of', broker.id);

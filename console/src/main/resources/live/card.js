@@ -14,7 +14,7 @@ const PATIENCE_MS = 500;
 /** So is a transaction whose producer has written more recently. */
 const IDLE_MS = 60_000;
 /** In a tile. */
-const TROUBLE = { offline: '✕ offline', below: '▲ below min', under: '▲ ISR', unknown: '? not known' };
+const TROUBLE = { offline: '✕ offline', below: '▲ below min', under: '▲ ISR', unknown: '? not known', unsure: '? ISR' };
 
 /** A partition's place in the page; its size does not depend on what it says. */
 export class Card {
@@ -159,7 +159,7 @@ class Row {
   }
 
   update(replica, isArriving) {
-    const role = replica.leading ? 'leader' : replica.inSync ? 'in' : isArriving ? 'arriving' : 'out';
+    const role = replica.leading ? 'leader' : replica.inSync ? (replica.known ? 'in' : 'no answer') : isArriving ? 'arriving' : 'out';
     mark(this.element, 'data-role', role);
     mark(this.element, 'data-known', String(replica.known));
     say(this.#state, { in: 'in sync', out: 'out of ISR' }[role] ?? role);
@@ -174,8 +174,18 @@ function isrLine(state) {
     return UNKNOWN;
   }
   const missing = state.assigned.filter((id) => !state.isr.includes(id));
-  const who = missing.length === 0 ? `all ${state.assigned.length} in the ISR` : `only ${state.isr.length} of ${state.assigned.length} in the ISR`;
-  return `${trouble(state) === 'unknown' ? 'last known: ' : ''}${who} · minimum ${number(state.minInsyncReplicas)}`;
+  const minimum = `minimum ${number(state.minInsyncReplicas)}`;
+  if (trouble(state) === 'unknown') {
+    return `ISR not known, it was ${list(state.isr)} · ${minimum}`;
+  }
+  const silent = silentInIsr(state);
+  const share = missing.length > 0 ? `only ${state.isr.length} of ${state.assigned.length}` : `${silent.length > 0 ? '' : 'all '}${state.assigned.length}`;
+  return `${share} in the ISR${silent.length > 0 ? `, but no answer from ${brokers(silent)}` : ''} · ${minimum}`;
+}
+
+/** The ISR keeps a dead broker until a controller removes it, and there may be none. */
+function silentInIsr(state) {
+  return state.replicas.filter((each) => each.inSync && !each.known).map((each) => each.broker);
 }
 
 function remoteLine(state) {
@@ -193,7 +203,10 @@ function trouble(state) {
   if (state.isr.length < state.minInsyncReplicas) {
     return 'below';
   }
-  return state.assigned.some((id) => !state.isr.includes(id) && !state.adding.includes(id)) ? 'under' : null;
+  if (state.assigned.some((id) => !state.isr.includes(id) && !state.adding.includes(id))) {
+    return 'under';
+  }
+  return silentInIsr(state).length > 0 ? 'unsure' : null;
 }
 
 /** The most important things to say. */

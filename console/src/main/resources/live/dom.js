@@ -77,13 +77,14 @@ export function byId(id) {
 export function rows(element, caption, heads, values, otherwise) {
   if (values.length === 0) {
     if (element.firstElementChild?.tagName !== 'P') {
-      element.replaceChildren(h('p', { class: 'soft' }, otherwise));
+      element.replaceChildren(h('p', { class: 'soft' }));
     }
+    say(element.firstElementChild, otherwise);
     return;
   }
   let body = element.querySelector('tbody');
   if (body === null || body.childElementCount !== values.length) {
-    body = h('tbody', {}, values.map(() => h('tr', {}, heads.map((head, i) => (i === 0 ? h('th', { scope: 'row' }) : h('td'))))));
+    body = h('tbody', {}, values.map(() => h('tr', {}, heads.map((head, i) => (i === 0 ? h('th', { scope: 'row' }) : h('td', { 'data-head': head }))))));
     element.replaceChildren(h('table', {}, h('caption', { class: 'unseen' }, caption),
       h('thead', {}, h('tr', {}, heads.map((head) => h('th', { scope: 'col' }, head)))), body));
   }

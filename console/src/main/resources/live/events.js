@@ -1,7 +1,8 @@
 // The feed of what happened, with causes, and what a screen reader hears of it.
 
+import { showCoverage } from './coverage.js';
 import { byId, h, mark, say } from './dom.js';
-import { brokers, count, family, kind, time } from './words.js';
+import { brokers, count, family, kind, kindsOf, time } from './words.js';
 
 const MOST_KEPT = 1000;
 const MOST_SHOWN = 150;
@@ -9,6 +10,8 @@ const MOST_SHOWN = 150;
 const TOGETHER_MS = 3000;
 /** Nobody is spoken to more often. */
 const QUIET_MS = 6000;
+
+const OLDER = 'Older events are not listed.';
 
 const oldestFirst = (a, b) => a.wallMs - b.wallMs;
 
@@ -31,25 +34,48 @@ export class Events {
   #begun = false;
   #internal = byId('internal');
   #internalTopics = new Set();
+  /** Of the newest answer; undefined until one has come. */
+  #coverage;
+  #lacksOlder = false;
 
-  /** open(topic, partition) explains one. */
-  constructor(open) {
+  /** open(topic, partition) explains one; onWanted() is called when other kinds are wanted. */
+  constructor(open, onWanted) {
     this.#open = open;
-    this.#kinds.addEventListener('change', () => this.#all());
+    this.#kinds.addEventListener('change', () => {
+      this.#seen.clear();
+      this.#kept = [];
+      this.#coverage = undefined;
+      this.#lacksOlder = false;
+      this.#begun = false;
+      this.#all();
+      onWanted();
+    });
     this.#internal.addEventListener('change', () => this.#all());
     this.#placeholder();
   }
 
+  /** Parameters of the stream: the brokers filter before they cut. */
+  get wanted() {
+    return this.#kinds.value === 'all' ? {} : { kind: kindsOf(this.#kinds.value) };
+  }
+
   /** What /api/cluster says. */
   cluster(report) {
-    const names = report.topics.filter((topic) => topic.internal).map((topic) => topic.name);
+    const names = report.totals.internalTopics;
     if (names.some((name) => !this.#internalTopics.has(name))) {
       this.#internalTopics = new Set(names);
       this.#all();
     }
   }
 
-  add(events) {
+  add({ events, coverage }) {
+    this.#coverage = coverage;
+    this.#lacksOlder ||= coverage.gaps.includes(OLDER);
+    this.#keep(events);
+    this.#placeholder();
+  }
+
+  #keep(events) {
     const fresh = events.filter((event) => {
       const id = `${event.broker}:${event.number}:${event.wallMs}`;
       const isNew = !this.#seen.has(id);
@@ -65,6 +91,7 @@ export class Events {
     this.#kept = [...this.#kept, ...fresh].sort(oldestFirst);
     if (this.#kept.length > MOST_KEPT) {
       this.#kept = this.#kept.slice(-MOST_KEPT);
+      this.#lacksOlder = true;
       this.#seen = new Set(this.#kept.map((event) => `${event.broker}:${event.number}:${event.wallMs}`));
     }
     const top = this.#list.scrollTop;
@@ -83,11 +110,6 @@ export class Events {
     this.#begun = true;
   }
 
-  /** What is known of one partition, newest first. */
-  of(topic, partition) {
-    return this.#kept.filter((event) => event.topic === topic && event.partition === partition).reverse();
-  }
-
   #all() {
     this.#list.replaceChildren();
     this.#groups.clear();
@@ -96,8 +118,15 @@ export class Events {
   }
 
   #placeholder() {
+    const coverage = this.#coverage && { ...this.#coverage, gaps: [...this.#coverage.gaps, ...(this.#lacksOlder ? [OLDER] : [])] };
+    showCoverage(byId('events-note'), [coverage]);
     if (this.#list.childElementCount === 0) {
-      this.#list.append(h('li', { class: 'nothing' }, 'Nothing has happened yet.'));
+      this.#list.append(h('li', { class: 'nothing' }));
+    }
+    const nothing = this.#list.querySelector('.nothing');
+    if (nothing) {
+      const sure = this.#kinds.value === 'all' ? 'Nothing has happened yet.' : 'The brokers remember no such event.';
+      say(nothing, !coverage ? 'Asking the brokers.' : coverage.gaps.length > 0 ? 'No event is known.' : sure);
     }
   }
 
@@ -128,6 +157,7 @@ export class Events {
     }
     while (this.#list.childElementCount > MOST_SHOWN) {
       this.#list.lastElementChild.remove();
+      this.#lacksOlder = true;
     }
   }
 

@@ -1,22 +1,66 @@
 // What the durability lint has found.
 
-import { byId, h } from './dom.js';
+import { keepInAddress, withQuery } from './address.js';
+import { ask } from './api.js';
+import { showCoverage } from './coverage.js';
+import { byId, h, mark, say } from './dom.js';
+import { Poll } from './poll.js';
+import { number } from './words.js';
 
-/** Findings are shown one by one; those that differ only in their topic are one. */
-export function showFindings(findings) {
-  const badge = byId('findings-count');
-  const warnings = findings.filter((each) => each.severity === 'warning').length;
-  badge.hidden = warnings === 0;
-  badge.textContent = warnings === 0 ? '' : `${warnings}`;
-  badge.setAttribute('aria-label', `${warnings} warnings`);
+const PERIOD_MS = 3000;
+
+/** The list while it is on screen, and otherwise only the count on its tab. */
+export class Findings {
+  #filter = byId('findings-filter');
+  #poll = new Poll((report, failure) => this.#show(report, failure), () => PERIOD_MS);
+  #isOpen = false;
+
+  constructor() {
+    this.#filter.addEventListener('input', () => {
+      keepInAddress('filter', this.#filter.value);
+      this.#follow();
+    });
+    this.#follow();
+  }
+
+  open(address) {
+    this.#filter.value = address.parameters.get('filter') ?? '';
+    this.#isOpen = true;
+    showList([], 'Asking the brokers.');
+    this.#follow();
+  }
+
+  close() {
+    this.#isOpen = false;
+    this.#follow();
+  }
+
+  #follow() {
+    const path = withQuery('/api/lint', this.#isOpen ? { filter: this.#filter.value.trim() } : { limit: '0' });
+    this.#poll.follow(() => ask(path));
+  }
+
+  #show(report, failure) {
+    const badge = byId('findings-count');
+    badge.hidden = !failure && report.warnings === 0;
+    say(badge, failure ? '?' : number(report.warnings));
+    mark(badge, 'aria-label', failure ? 'warnings not known' : `${report.warnings} warnings`);
+    if (this.#isOpen) {
+      showCoverage(byId('findings-note'), [report?.coverage], failure);
+      showList(report?.findings ?? [], report?.coverage.complete && !failure ? 'Nothing found.' : 'Not everything could be checked.');
+    }
+  }
+}
+
+function showList(findings, otherwise) {
   const root = byId('findings');
-  const text = JSON.stringify(findings);
+  const text = JSON.stringify([findings, otherwise]);
   if (root.shownFindings === text) {
     return;
   }
   root.shownFindings = text;
   if (findings.length === 0) {
-    root.replaceChildren(h('p', { class: 'notice' }, 'Nothing found.'));
+    root.replaceChildren(h('p', { class: 'notice' }, otherwise));
     return;
   }
   root.replaceChildren(h('ul', { class: 'findings' }, findings.map((each) =>

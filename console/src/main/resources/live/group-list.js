@@ -1,16 +1,17 @@
 // The table of all groups.
 
 import { groupAddress, keepInAddress } from './address.js';
-import { byId, say } from './dom.js';
+import { showCoverage } from './coverage.js';
+import { byId } from './dom.js';
 import { SortedTable } from './table.js';
 import { number, UNKNOWN } from './words.js';
 
 /**
  * @typedef {{topic: string, partition: number}} Partition
  * @typedef {Partition & {committed: number, highWatermark: number, lag: number | null}} Position
- * @typedef {{id: string, type: string, state: string, members: number, coordinator: number, lag: number, partitions: Position[],
+ * @typedef {{id: string, type: string, state: string, members: number, coordinator: number, lag: number, uncommitted: number, partitions: Position[],
  *   assigned: {member: import('./api.js').Member, partitions: Partition[]}[]}} Group
- * @typedef {{more: boolean, complete: boolean, groups: Group[]}} Groups
+ * @typedef {{more: boolean, complete: boolean, total: number, groups: Group[], coverage: import('./api.js').Coverage}} Groups
  */
 
 const MOST_TOPICS = 3;
@@ -27,7 +28,10 @@ export const GROUP_COLUMNS = [
 
 /** @param {Group} group */
 export function lagOf(group) {
-  return group.partitions.length === 0 ? UNKNOWN : `${group.partitions.some((each) => each.lag === null) ? 'at least ' : ''}${number(group.lag)}`;
+  if (group.partitions.every((each) => each.lag === null)) {
+    return UNKNOWN;
+  }
+  return `${group.uncommitted > 0 || group.partitions.some((each) => each.lag === null) ? 'at least ' : ''}${number(group.lag)}`;
 }
 
 /**
@@ -45,30 +49,32 @@ function someTopics(group) {
 }
 
 /**
- * Why groups may be missing; empty if none is.
- * @param {Groups | undefined} report
+ * What stands in place of an empty list.
+ * @param {import('./topic-list.js').Known} known
+ * @param {string} ifSure
  */
-export function gapOf(report) {
-  if (!report) {
+export function noGroup({ groups, pending }, ifSure) {
+  if (!groups || pending.has('groups')) {
     return 'Asking the brokers.';
   }
-  if (!report.complete) {
-    return 'Groups may be missing: a coordinator has not answered in time, or is still loading.';
-  }
-  return report.more ? 'There are more groups or partitions than the brokers list.' : '';
+  return groups.complete && !groups.more ? ifSure : 'Not known.';
 }
 
 export class GroupList {
-  #table = new SortedTable(byId('groups'), 'Groups', GROUP_COLUMNS, '-lag');
+  #table;
   #filter = /** @type {HTMLInputElement} */ (byId('group-filter'));
   #known;
 
-  /** @param {import('./topic-list.js').Known} known */
-  constructor(known) {
+  /**
+   * @param {import('./topic-list.js').Known} known
+   * @param {() => void} onSelection
+   */
+  constructor(known, onSelection) {
     this.#known = known;
+    this.#table = new SortedTable(byId('groups'), 'Groups', GROUP_COLUMNS, '-lag', onSelection);
     this.#filter.addEventListener('input', () => {
       keepInAddress('filter', this.#filter.value);
-      this.draw();
+      onSelection();
     });
   }
 
@@ -77,11 +83,15 @@ export class GroupList {
     this.#filter.value = address.parameters.get('filter') ?? '';
   }
 
+  selection() {
+    return { filter: this.#filter.value.trim(), sort: this.#table.sort };
+  }
+
   draw() {
     const report = this.#known.groups;
     const wanted = this.#filter.value.trim();
     const groups = report?.groups.filter((group) => group.id.toLowerCase().includes(wanted.toLowerCase())) ?? [];
-    this.#table.show(groups, gapOf(report) || (wanted === '' ? 'There are no groups yet.' : `No group has “${wanted}” in its name.`));
-    say(byId('groups-note'), groups.length > 0 ? gapOf(report) : '');
+    this.#table.show(groups, noGroup(this.#known, wanted === '' ? 'There are no groups yet.' : `No group has “${wanted}” in its name.`));
+    showCoverage(byId('groups-note'), [report?.coverage]);
   }
 }

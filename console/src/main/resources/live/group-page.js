@@ -1,8 +1,9 @@
 // One group: its members, and how far it is in each partition.
 
 import { recordsAddress, topicAddress } from './address.js';
+import { showCoverage } from './coverage.js';
 import { byId, mark, rows, say } from './dom.js';
-import { gapOf, lagOf } from './group-list.js';
+import { lagOf, noGroup } from './group-list.js';
 import { HistoryCharts } from './history.js';
 import { SortedTable } from './table.js';
 import { WhyFacts } from './why.js';
@@ -47,19 +48,26 @@ export class GroupPage {
     this.#facts.stop();
   }
 
+  selection() {
+    return { group: this.#name };
+  }
+
   draw() {
+    showCoverage(byId('group-note'), [this.#known.groups?.coverage]);
     const group = this.#known.groups?.groups.find((each) => each.id === this.#name);
     byId('group-body').hidden = !group;
     if (!group) {
-      say(byId('group-line'), gapOf(this.#known.groups) || 'There is no such group.');
+      say(byId('group-line'), noGroup(this.#known, 'There is no such group.'));
       return;
     }
     say(byId('group-line'), [`${group.type.toLowerCase()} group`, group.state, ...(group.members < 0 ? [] : [count(group.members, 'member')]),
-      `lag ${lagOf(group)}`, `coordinated by broker ${group.coordinator}`].join(' · '));
+      `lag ${lagOf(group)}`, ...(group.uncommitted > 0 ? [`no commit in ${count(group.uncommitted, 'partition')}`] : []),
+      `coordinated by broker ${group.coordinator}`].join(' · '));
     this.#table.show(group.partitions, 'No offsets are known.');
     rows(byId('group-members'), 'Members', ['Member', 'Host', 'Partitions'],
       group.assigned.slice(0, MOST_LISTED).map((each) => [each.member.clientId, each.member.host, assignment(each.partitions)]),
       'No members are listed.');
+    say(byId('group-members-note'), group.assigned.length > MOST_LISTED ? `Only ${MOST_LISTED} of ${count(group.assigned.length, 'member')} are listed.` : '');
   }
 }
 

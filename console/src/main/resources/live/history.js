@@ -2,7 +2,8 @@
 
 import { ask } from './api.js';
 import { Chart } from './chart.js';
-import { byId, h, say } from './dom.js';
+import { showCoverage } from './coverage.js';
+import { byId, h } from './dom.js';
 import { markItems } from './marks.js';
 import { loadPlot } from './plot.js';
 import { age, brokers, bytes, rate, shortly } from './words.js';
@@ -62,13 +63,14 @@ export class HistoryCharts {
         return;
       }
       if (answer instanceof Error) {
-        say(this.#note, `The charts stand still: ${answer.message}.`);
+        showCoverage(this.#note, [visit.last?.coverage], answer);
       } else if (answer) {
         const history = withRemembered(answer[1], visit.last);
         visit.last = history;
         this.#charts.forEach((chart) => chart.show(answer[0], history));
         this.#marks.replaceChildren(...markItems(history.marks));
-        say(this.#note, noteOf(history, (point) => this.#charts.some((chart) => chart.measures(point))));
+        const notes = notesOf(history, (point) => this.#charts.some((chart) => chart.measures(point)));
+        showCoverage(this.#note, [{ ...history.coverage, gaps: [...notes, ...history.coverage.gaps] }]);
       }
       await new Promise((resolve) => setTimeout(resolve, PERIOD_MS));
     }
@@ -78,7 +80,7 @@ export class HistoryCharts {
     this.#visit = null;
     this.#charts.forEach((chart) => chart.clear());
     this.#marks.replaceChildren();
-    say(this.#note, '');
+    showCoverage(this.#note, []);
   }
 }
 
@@ -104,16 +106,16 @@ function withRemembered(history, last) {
  * @param {History} history
  * @param {(point: Point) => boolean} isMeasured whether it is on a line that is dashed while a broker is missing
  */
-function noteOf({ points, gaps }, isMeasured) {
+function notesOf({ points }, isMeasured) {
   if (points.every((point) => Object.keys(point.values).length === 0)) {
-    return ['No broker has a value yet.', ...gaps].join(' ');
+    return ['No broker has a value yet.'];
   }
   const empty = points.filter((point) => !isMeasured(point));
   const inGaps = missingIn(empty);
   const inDashes = missingIn(points.filter(isMeasured));
   const cause = inGaps.length > 0 ? `the values of ${brokers(inGaps)} are missing` : 'no broker remembers a value';
   return [...(empty.length > FIRST_STEPS ? [`Where a line has a gap, ${cause}.`] : []),
-    ...(inDashes.length > 0 ? [`Dashed lines may be too low: they lack ${brokers(inDashes)}.`] : []), ...gaps].join(' ');
+    ...(inDashes.length > 0 ? [`Dashed lines may be too low: they lack ${brokers(inDashes)}.`] : [])];
 }
 
 /** @param {Point[]} points */

@@ -1,11 +1,10 @@
 // The live view. Start reading here: each part of the page is an object, and the stream tells them what is new.
 
 import { currentAddress } from './address.js';
-import { ask } from './api.js';
 import { Brokers } from './brokers.js';
 import { byId, mark, revealed, say } from './dom.js';
 import { Events } from './events.js';
-import { showFindings } from './findings.js';
+import { Findings } from './findings.js';
 import { GroupList } from './group-list.js';
 import { GroupPage } from './group-page.js';
 import { LostNotice } from './lost.js';
@@ -17,7 +16,7 @@ import { TopicList } from './topic-list.js';
 import { TopicPage } from './topic-page.js';
 import { PartitionGrid } from './topics.js';
 import { Transactions } from './transactions.js';
-import { followUsage } from './usage.js';
+import { UsagePoll } from './usage.js';
 import { Verdict } from './verdict.js';
 import { WhyDialog } from './why.js';
 
@@ -25,33 +24,37 @@ import { WhyDialog } from './why.js';
 const HZ = 2;
 /** Nothing is waited for any longer before the page is shown. */
 const PATIENCE_MS = 1500;
-const FINDINGS_MS = 30_000;
 const PAGES_WITH_GROUPS = ['topic', 'groups', 'group'];
 
 const brokers = new Brokers();
 const verdict = new Verdict();
 const lost = new LostNotice();
-const transactions = new Transactions();
 const step = new StepMode(() => ready('step'));
-const dialog = new PartitionDialog((topic, partition) => events.of(topic, partition), () => want());
+const dialog = new PartitionDialog(() => want());
 const open = (topic, partition) => dialog.open(topic, partition);
-const events = new Events(open);
+const events = new Events(open, () => want());
 const grid = new PartitionGrid(() => want(), open);
-/** The newest answers about the cluster, its usage and its groups. */
-const known = {};
-/** Each may have open(address), draw() for when something is newly known, and close(). */
+const usage = new UsagePoll((answer, failure) => {
+  brokers.usage(failure ? { brokers: [] } : answer);
+  learn({ usage: answer, usageFailure: failure });
+});
+/** The newest answers about the cluster, its usage and its groups; see Known in topic-list.js. */
+const known = { pending: new Set() };
+const reselect = () => learn({});
+/** Each may have open(address), draw() for when something is newly known, close(), and selection() for a long list. */
 const pages = {
-  topics: new TopicList(known),
-  topic: new TopicPage(known, grid),
+  topics: new TopicList(known, reselect),
+  topic: new TopicPage(known, grid, reselect),
   records: new RecordsPage(),
-  groups: new GroupList(known),
+  groups: new GroupList(known, reselect),
   group: new GroupPage(known),
-  transactions: { open: () => transactions.setShown(true), close: () => transactions.setShown(false) },
-  findings: {},
+  transactions: new Transactions(),
+  findings: new Findings(),
 };
 const stream = new Stream(told, connection);
 const awaited = new Set(['cluster', 'step']);
 let view = 'topics';
+let selected = '{}';
 let state = { state: 'connecting' };
 
 /** Asks for what is on screen and for nothing else. */
@@ -60,7 +63,7 @@ function want() {
   if (dialog.key !== null) {
     keys.add(dialog.key);
   }
-  const parameters = { cluster: 1, events: 1, hz: HZ };
+  const parameters = { cluster: 1, events: 1, hz: HZ, ...events.wanted, ...select() };
   if (PAGES_WITH_GROUPS.includes(view)) {
     parameters.groups = 1;
   }
@@ -70,12 +73,31 @@ function want() {
   stream.want(parameters);
 }
 
+/** The page filters and sorts a list that it has whole. A longer one, the broker must filter and sort before it cuts it. */
+function select() {
+  const { cluster, groups } = known;
+  const hasGroups = PAGES_WITH_GROUPS.includes(view);
+  const isLong = (cluster && cluster.totals.topics > cluster.topics.length) || (hasGroups && groups && groups.total > groups.groups.length);
+  const selection = Object.fromEntries(Object.entries((isLong && pages[view].selection?.()) || {})
+    .filter(([name, value]) => name !== 'filter' || value !== ''));
+  if (JSON.stringify(selection) !== selected) {
+    selected = JSON.stringify(selection);
+    known.pending = new Set(['cluster', 'groups']);
+  }
+  usage.want(hasGroups ? { topic: selection.topic ?? '' } : selection);
+  return selection;
+}
+
 function learn(news) {
   Object.assign(known, news);
+  want();
   pages[view].draw?.();
 }
 
-function told(name, data) {
+function told(name, data, isAsWanted) {
+  if (isAsWanted) {
+    known.pending.delete(name);
+  }
   switch (name) {
     case 'cluster':
       ready('cluster');
@@ -89,9 +111,12 @@ function told(name, data) {
     case 'partitions':
       grid.partitions(data.partitions);
       data.partitions.forEach((each) => dialog.update(each));
+      if (`${data.coverage.gaps}` !== `${known.partitions?.gaps}`) {
+        learn({ partitions: data.coverage });
+      }
       break;
     case 'events':
-      events.add(data.events);
+      events.add(data);
       break;
     case 'groups':
       learn({ groups: data });
@@ -150,7 +175,7 @@ function choose() {
   document.querySelectorAll('[data-pages]').forEach((part) => mark(part, 'hidden', !part.dataset.pages.split(' ').includes(view)));
   document.querySelectorAll('nav a').forEach((tab) => mark(tab, 'aria-current', tab.dataset.view === address.tab && 'page'));
   pages[view].open?.(address);
-  pages[view].draw?.();
+  learn({ partitions: undefined });
   if (focused.closest('[hidden]')) {
     byId('main').focus({ preventScroll: true });
   }
@@ -158,14 +183,6 @@ function choose() {
     history.replaceState('seen', '');
     scrollTo(0, 0);
   }
-  want();
-}
-
-async function lint() {
-  if (!document.hidden) {
-    await ask('/api/lint').then((report) => showFindings(report.findings), () => {});
-  }
-  setTimeout(lint, FINDINGS_MS);
 }
 
 byId('retry').addEventListener('click', () => stream.retry());
@@ -177,9 +194,4 @@ new WhyDialog().listen();
 addEventListener('hashchange', choose);
 setInterval(countDown, 1000);
 choose();
-lint();
-followUsage((usage) => {
-  brokers.usage(usage);
-  learn({ usage });
-});
 setTimeout(() => awaited.forEach(ready), PATIENCE_MS);

@@ -14,6 +14,7 @@ const KINDS = {
   UNFENCED: { sign: '●', color: 'good', text: (id) => `broker ${id} running` },
   ELECTIONS: { sign: '▲', color: 'ink', text: (number) => `${count(number, 'leader')} elected` },
   CONTROLLER: { sign: '◆', color: 'ink', text: (id) => `controller ${id} elected` },
+  NO_CONTROLLER: { sign: '◇', color: 'bad', text: () => 'no controller' },
   PAUSED: { sign: '○', color: 'soft', text: (id) => `broker ${id} had paused, or its clock jumped` },
 };
 
@@ -37,7 +38,7 @@ export function markItems(marks) {
 }
 
 /**
- * Elections stand on the axis. Brokers get a line, and the time in which one was fenced is shaded.
+ * Elections stand on the axis. Brokers get a line, and the time in which one was fenced, or no controller was active, is shaded.
  * @param {import('./plot.js').Plot} plot
  * @param {Mark[]} marks
  * @param {(name: string) => string} color
@@ -53,8 +54,9 @@ export function drawMarks(plot, marks, color) {
     const x = xOf(mark);
     const isElection = ['ELECTIONS', 'CONTROLLER'].includes(mark.kind);
     ctx.fillStyle = color(KINDS[mark.kind].color);
-    if (mark.kind === 'FENCED') {
-      const back = marks.find((each) => each.kind === 'UNFENCED' && each.number === mark.number && each.wallMs >= mark.wallMs);
+    if (mark.kind === 'FENCED' || mark.kind === 'NO_CONTROLLER') {
+      const back = marks.find((each) => each.wallMs >= mark.wallMs
+        && (mark.kind === 'FENCED' ? each.kind === 'UNFENCED' && each.number === mark.number : each.kind === 'CONTROLLER'));
       ctx.globalAlpha = 0.07;
       ctx.fillRect(x, top, (back ? xOf(back) : left + width) - x, height);
     }

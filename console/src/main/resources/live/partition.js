@@ -2,7 +2,9 @@
 
 import { recordsAddress } from './address.js';
 import { ask } from './api.js';
+import { showCoverage } from './coverage.js';
 import { byId, h, rows, say } from './dom.js';
+import { Poll } from './poll.js';
 import { age, bytes, count, holder, kind, list, number, time } from './words.js';
 
 const HISTORY_MS = 3000;
@@ -22,20 +24,19 @@ export class PartitionDialog {
   #changes = h('div', { class: 'wide' });
   #events = h('ol', { class: 'history' });
   #records = h('a', { id: 'records-read', class: 'button' }, 'Show its records');
-  #timer = null;
-  #eventsOf;
+  #note = h('p', { class: 'gap' });
+  #history = new Poll((answers, failure) => this.#showHistory(answers, failure), () => HISTORY_MS);
   #onChange;
 
-  /** eventsOf(topic, partition) tells what the feed knows; onChange() is called when another partition is looked at. */
-  constructor(eventsOf, onChange) {
-    this.#eventsOf = eventsOf;
+  /** onChange() is called when another partition is looked at. */
+  constructor(onChange) {
     this.#onChange = onChange;
     byId('partition-close').addEventListener('click', () => this.#dialog.close());
     this.#dialog.addEventListener('click', (event) => event.target === this.#dialog && this.#dialog.close());
     this.#dialog.addEventListener('close', () => this.#closed());
     this.#body.append(this.#trouble, this.#facts, h('h3', {}, 'Replicas'), this.#replicas, this.#tiered, h('p', { class: 'actions' }, this.#records),
       h('h3', {}, 'Waiting produces'), this.#waiting,
-      h('h3', {}, 'Who was out of the ISR'), this.#changes, h('h3', {}, 'Events'), this.#events);
+      h('h3', {}, 'Who was out of the ISR'), this.#changes, h('h3', {}, 'Events'), this.#events, this.#note);
   }
 
   /** Its key, or null. */
@@ -56,7 +57,10 @@ export class PartitionDialog {
     }
     this.#onChange();
     ask(`/api/partitions/${encodeURIComponent(topic)}/${partition}`).then((state) => this.update(state), (failure) => say(this.#trouble, failure.message));
-    this.#history();
+    this.#events.shownEvents = null;
+    showCoverage(this.#note, []);
+    const query = `partition=${encodeURIComponent(this.key)}`;
+    this.#history.follow(() => Promise.all([ask(`/api/isr-changes?${query}`), ask(`/api/events?${query}&limit=${MOST_EVENTS}`)]));
   }
 
   update(state) {
@@ -73,8 +77,7 @@ export class PartitionDialog {
     rows(this.#waiting, 'Waiting produces', ['Offset', 'For', 'Waits for'],
       state.waitingProduces.slice(0, 20).map((each) => [number(each.offset), age(each.ageMs),
         each.waitsFor.length > 0 ? `broker ${list(each.waitsFor)}` : `more in-sync replicas than ${state.isr.length}`]),
-      'No produce waits for longer than 100 ms.');
-    this.#showEvents();
+      state.logEnd < 0 ? 'Not known.' : 'No produce waits for longer than 100 ms.');
   }
 
   #showRemote(replicas) {
@@ -84,29 +87,19 @@ export class PartitionDialog {
         number(remote.segments), remote.problem ?? 'none']), '');
   }
 
-  async #history() {
-    clearTimeout(this.#timer);
-    const key = this.key;
-    if (!document.hidden) {
-      try {
-        const { changes } = await ask(`/api/isr-changes?partition=${encodeURIComponent(key)}`);
-        if (key === this.key) {
-          rows(this.#changes, 'ISR changes', ['Broker', 'Removed', 'Out in all', 'Now', 'Last reason'],
-            changes.map((each) => [each.broker, count(each.timesRemoved, 'time'), age(each.totalMsOut),
-              each.outSinceWallMs === null ? 'in' : `out since ${time(each.outSinceWallMs)}`, each.lastReason ?? 'not known']),
-            'Nobody, as far as the brokers remember.');
-        }
-      } catch (failure) {
-        this.#changes.replaceChildren(h('p', { class: 'soft' }, failure.message));
-      }
-    }
-    if (key !== null && key === this.key) {
-      this.#timer = setTimeout(() => this.#history(), HISTORY_MS);
+  #showHistory(answers = [], failure) {
+    const [isr, journal] = answers;
+    showCoverage(this.#note, answers.map((each) => each.coverage), failure);
+    if (isr) {
+      rows(this.#changes, 'ISR changes', ['Broker', 'Removed', 'Out in all', 'Now', 'Last reason'],
+        isr.changes.map((each) => [each.broker, count(each.timesRemoved, 'time'), age(each.totalMsOut),
+          each.outSinceWallMs === null ? 'in' : `out since ${time(each.outSinceWallMs)}`, each.lastReason ?? 'not known']),
+        'Nobody, as far as the brokers remember.');
+      this.#showEvents([...journal.events].reverse());
     }
   }
 
-  #showEvents() {
-    const events = this.#eventsOf(this.#topic, this.#partition).slice(0, MOST_EVENTS);
+  #showEvents(events) {
     const text = events.map((event) => `${event.broker}:${event.number}`).join();
     if (this.#events.shownEvents !== text || events.length === 0) {
       this.#events.shownEvents = text;
@@ -116,7 +109,7 @@ export class PartitionDialog {
   }
 
   #closed() {
-    clearTimeout(this.#timer);
+    this.#history.stop();
     this.#topic = null;
     this.#partition = null;
     this.#onChange();
@@ -125,13 +118,14 @@ export class PartitionDialog {
 
 function facts(state) {
   const pending = state.pendingAlterPartition;
+  const ifKnown = (text) => (state.logEnd < 0 ? 'not known' : text);
   return [
     ['Leader', number(state.leader)], ['Leader epoch', number(state.leaderEpoch)], ['Partition epoch', number(state.partitionEpoch)],
     ['Log start', number(state.logStart)], ['High watermark', number(state.highWatermark)], ['Last stable offset', number(state.lastStableOffset)],
-    ['Open transaction', state.openTransaction ? holder(state.openTransaction) : 'none'],
+    ['Open transaction', state.openTransaction ? holder(state.openTransaction) : ifKnown('none')],
     ['Log end offset', number(state.logEnd)], ['ISR', state.isr.join(', ') || 'empty'], ['Assigned', state.assigned.join(', ') || 'nobody'],
     ['Minimum ISR', number(state.minInsyncReplicas)], ['ELR', state.elr.join(', ') || 'empty'], ['Last known ELR', state.lastKnownElr.join(', ') || 'empty'],
-    ['AlterPartition', pending ? `asks for ${list(pending.isr)} since ${age(pending.sinceMs)}` : 'none under way'],
+    ['AlterPartition', pending ? `asks for ${list(pending.isr)} since ${age(pending.sinceMs)}` : ifKnown('none under way')],
   ];
 }
 

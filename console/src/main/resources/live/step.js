@@ -1,8 +1,9 @@
 // Step mode: followers' fetches are held and let go by hand. Only there if the broker allows it.
 
 import { ask } from './api.js';
+import { showCoverage } from './coverage.js';
 import { byId, h, mark, say } from './dom.js';
-import { age, brokers } from './words.js';
+import { age, brokers, brokerState } from './words.js';
 
 const PERIOD_MS = 500;
 /** A broker that has no step mode is not asked again soon. */
@@ -12,6 +13,9 @@ export class StepMode {
   #root = byId('step');
   #body = byId('step-body');
   #brokers = [];
+  /** By id, why a broker may not fetch at all. */
+  #absent = new Map();
+  #note = h('p', { class: 'gap' });
   #said = h('p', { class: 'said', role: 'status' });
   #rows = new Map();
   #shape = '';
@@ -30,6 +34,8 @@ export class StepMode {
 
   cluster(report) {
     this.#brokers = report.brokers.map((broker) => broker.id);
+    this.#absent = new Map(report.brokers.filter((broker) => broker.state !== 'RUNNING' || broker.late)
+      .map((broker) => [broker.id, broker.state === 'RUNNING' ? 'does not answer' : brokerState(broker.state)]));
     this.#show(this.#last);
   }
 
@@ -38,16 +44,16 @@ export class StepMode {
     if (document.hidden) {
       return;
     }
-    let report = { enabled: false };
     try {
-      report = await ask('/api/step');
+      const report = await ask('/api/step');
       this.#show(report);
+      showCoverage(this.#note, [report.coverage]);
     } catch (failure) {
-      say(this.#said, failure.message);
+      showCoverage(this.#note, [this.#last.coverage], failure);
     }
     this.#onAnswer();
     clearTimeout(this.#timer);
-    this.#timer = setTimeout(() => this.#look(), report.enabled ? PERIOD_MS : OFF_PERIOD_MS);
+    this.#timer = setTimeout(() => this.#look(), this.#last.enabled ? PERIOD_MS : OFF_PERIOD_MS);
   }
 
   #show(report) {
@@ -61,14 +67,14 @@ export class StepMode {
     if (shape !== this.#shape) {
       this.#shape = shape;
       this.#rows = new Map(this.#brokers.map((id) => [id, this.#row(id)]));
-      this.#body.replaceChildren(h('ul', {}, [...this.#rows.values()].map((row) => row.element)), h('div', { class: 'step-foot' }, this.#end, this.#said));
+      this.#body.replaceChildren(h('ul', {}, [...this.#rows.values()].map((row) => row.element)), h('div', { class: 'step-foot' }, this.#end, this.#said, this.#note));
     }
     for (const [id, row] of this.#rows) {
       const holding = report.holding.filter((each) => each.follower === id);
       const held = report.held.filter((each) => each.follower === id);
       mark(row.element, 'data-held', held.length > 0 ? 'yes' : 'no');
       mark(row.element, 'data-holding', holding.length > 0 ? 'yes' : 'no');
-      say(row.text, sentence(holding, held));
+      say(row.text, (held.length === 0 && this.#absent.get(id)) || sentence(holding, held));
       row.hold.disabled = holding.length > 0;
       row.release.disabled = held.length === 0;
     }

@@ -1,14 +1,17 @@
 // The one connection to the broker: server-sent events over fetch, because fetch tells why it was refused.
 
+import { setSilent } from './api.js';
+
 const BACK_OFF_MS = [500, 1000, 2000, 4000, 8000, 15_000];
-/** The broker says something at least every 10 s. */
-const SILENT_MS = 25_000;
+/** The broker says something about every second. */
+const SILENT_MS = 6000;
 /** Scrolling settles before another set of partitions is asked for. */
 const SETTLE_MS = 200;
 
 /** Follows what is asked for with want(); closes while the page is hidden, and comes back by itself. */
 export class Stream {
   #wanted = null;
+  #opened = null;
   #cursor = null;
   #abort = null;
   #timer = null;
@@ -17,7 +20,7 @@ export class Stream {
   #onEvent;
   #onState;
 
-  /** onEvent(name, data); onState({state: connecting|live|lost|hidden, reason, retryAtMs}) */
+  /** onEvent(name, data, isAsWanted), which is false while what is wanted has changed; onState({state: connecting|live|lost|hidden, reason, retryAtMs}) */
   constructor(onEvent, onState) {
     this.#onEvent = onEvent;
     this.#onState = onState;
@@ -34,6 +37,10 @@ export class Stream {
       return;
     }
     const first = this.#wanted === null;
+    if (kindOf(wanted) !== kindOf(this.#wanted)) {
+      this.#close();
+      this.#cursor = null; // it has passed the events of other kinds
+    }
     this.#wanted = wanted;
     clearTimeout(this.#settle);
     this.#settle = setTimeout(() => this.#timer === null && this.#open(), first ? 0 : SETTLE_MS);
@@ -47,6 +54,7 @@ export class Stream {
 
   #hide() {
     this.#close();
+    setSilent(false);
     this.#onState({ state: 'hidden' });
   }
 
@@ -64,20 +72,21 @@ export class Stream {
     }
     const abort = new AbortController();
     this.#abort = abort;
+    this.#opened = this.#wanted;
     let reason = 'The broker closed the connection';
     try {
       const since = this.#cursor === null ? '' : `&since=${encodeURIComponent(this.#cursor)}`;
-      const response = await fetch(`/api/live?${this.#wanted}${since}`, { signal: abort.signal, cache: 'no-store' });
+      const response = await unlessSilent(abort, fetch(`/api/live?${this.#wanted}${since}`, { signal: abort.signal, cache: 'no-store' }));
       if (response.ok) {
         await this.#read(response.body.getReader(), abort);
       } else {
-        reason = await response.json().then((body) => body.error, () => `The broker answered ${response.status}`);
+        reason = await unlessSilent(abort, response.json()).then((body) => body.error, () => `The broker answered ${response.status}`);
       }
     } catch (failure) {
-      reason = abort.signal.reason instanceof Error && abort.signal.reason.name === 'TimeoutError'
-        ? 'The broker fell silent' : 'The broker does not answer';
+      reason = isSilent(abort) ? 'The broker fell silent' : 'The broker does not answer';
     }
     if (this.#abort === abort) {
+      setSilent(isSilent(abort));
       this.#lost(reason);
     }
   }
@@ -93,12 +102,12 @@ export class Stream {
     const decoder = new TextDecoder();
     let rest = '';
     for (;;) {
-      const watch = setTimeout(() => abort.abort(new DOMException('silent', 'TimeoutError')), SILENT_MS);
-      const { done, value } = await reader.read().finally(() => clearTimeout(watch));
+      const { done, value } = await unlessSilent(abort, reader.read());
       if (done || this.#abort !== abort) {
         return;
       }
       this.#failures = 0;
+      setSilent(false);
       this.#onState({ state: 'live' });
       const blocks = (rest + decoder.decode(value, { stream: true })).split('\n\n');
       rest = blocks.pop();
@@ -123,6 +132,14 @@ export class Stream {
     if (name === 'events' && told.next) {
       this.#cursor = String(told.next);
     }
-    this.#onEvent(name, told);
+    this.#onEvent(name, told, this.#opened === this.#wanted);
   }
+}
+
+const kindOf = (parameters) => new URLSearchParams(parameters ?? '').get('kind');
+const isSilent = (abort) => abort.signal.reason?.name === 'TimeoutError';
+
+function unlessSilent(abort, promise) {
+  const watch = setTimeout(() => abort.abort(new DOMException('silent', 'TimeoutError')), SILENT_MS);
+  return promise.finally(() => clearTimeout(watch));
 }

@@ -25,6 +25,7 @@ const NAMES = new Intl.Collator('en', { numeric: true });
 export class SortedTable {
   #columns;
   #usualOrder;
+  #onSort;
   #heads;
   #body = h('tbody');
   #table;
@@ -41,8 +42,10 @@ export class SortedTable {
    * @param {string} caption
    * @param {Column<T>[]} columns
    * @param {string} usualOrder the id of a column, after a minus if it descends
+   * @param {() => void} [onSort]
    */
-  constructor(root, caption, columns, usualOrder) {
+  constructor(root, caption, columns, usualOrder, onSort) {
+    this.#onSort = onSort;
     this.#columns = columns;
     this.#usualOrder = usualOrder;
     this.#heads = columns.map((column) => h('th', { scope: 'col', title: column.hint, ...attributes(column) },
@@ -64,6 +67,12 @@ export class SortedTable {
     this.#draw();
   }
 
+  /** As the API's parameter sort. */
+  get sort() {
+    const { by, descends } = this.#order();
+    return `${descends ? '-' : ''}${by.id}`;
+  }
+
   #order() {
     const order = currentAddress().parameters.get('sort') ?? this.#usualOrder;
     return { by: this.#columns.find((each) => each.id === order.replace('-', '')) ?? this.#columns[0], descends: order.startsWith('-') };
@@ -74,6 +83,7 @@ export class SortedTable {
     const { by, descends } = this.#order();
     keepInAddress('sort', `${(by === column ? !descends : column.rank) ? '-' : ''}${column.id}`);
     this.#draw();
+    this.#onSort?.();
   }
 
   #showMore() {

@@ -1,16 +1,27 @@
 // The table of all topics.
 
 import { keepInAddress, recordsAddress, topicAddress } from './address.js';
-import { byId, mark, say } from './dom.js';
+import { showCoverage } from './coverage.js';
+import { byId, mark } from './dom.js';
 import { HistoryCharts } from './history.js';
 import { SortedTable } from './table.js';
-import { bytes, number, rate, UNKNOWN } from './words.js';
+import { sumOf } from './usage.js';
+import { bytes, number, rate } from './words.js';
 
 /**
- * @typedef {{name: string, internal: boolean, partitions: number, replicationFactor: number, minInsyncReplicas: number,
+ * @typedef {{name: string, internal: boolean, partitions: number, replicationFactor: number, maxReplicationFactor: number, minInsyncReplicas: number,
  *   underReplicated: number, atMinIsr: number, underMinIsr: number, offline: number}} Topic
- * @typedef {{controller: number, more: boolean, topics: Topic[]}} Cluster
- * @typedef {{cluster?: Cluster, usage?: import('./api.js').Usage, groups?: import('./group-list.js').Groups}} Known
+ * @typedef {{controller: number, brokers: unknown[], totals: {topics: number, internalTopics: string[]}, topics: Topic[], coverage: import('./api.js').Coverage}} Cluster
+ * @typedef {object} Known
+ * @property {Cluster} [cluster]
+ * @property {import('./api.js').Usage} [usage]
+ * @property {Error | null} [usageFailure]
+ * @property {import('./group-list.js').Groups} [groups]
+ * @property {import('./api.js').Coverage} [partitions] of those on screen
+ * @property {Set<string>} pending has "cluster" and "groups" while those answer an earlier selection
+ */
+
+/**
  * @typedef {Topic & {usage?: import('./api.js').TopicUsage, health: {state: string, text: string}}} Row
  */
 
@@ -26,15 +37,32 @@ const HEALTH = ['well', 'unknown', 'under', 'below', 'offline'];
 const COLUMNS = [
   { id: 'name', title: 'Topic', text: (row) => row.name, link: (row) => topicAddress(row.name) },
   { id: 'partitions', title: 'Partitions', isMinor: true, text: (row) => number(row.partitions), rank: (row) => row.partitions },
-  { id: 'replicas', title: 'Replicas', isMinor: true, text: (row) => number(row.replicationFactor), rank: (row) => row.replicationFactor },
+  { id: 'replicas', title: 'Replicas', isMinor: true, text: copiesOf, rank: (row) => row.replicationFactor },
   { id: 'records', title: 'Records', hint: 'Counted by offsets, so transaction markers and compacted records count too',
-    text: (row) => number(row.usage?.records), rank: (row) => row.usage?.records ?? -1, link: (row) => (row.internal ? null : recordsAddress(row.name)) },
+    text: (row) => sumOf(row.usage, row.usage?.records, number), rank: (row) => row.usage?.records ?? -1, link: (row) => (row.internal ? null : recordsAddress(row.name)) },
   { id: 'size', title: 'Size', hint: 'On the disks of the leaders', isMinor: true,
-    text: (row) => (row.usage ? bytes(row.usage.bytes) : UNKNOWN), rank: (row) => row.usage?.bytes ?? -1 },
+    text: (row) => sumOf(row.usage, row.usage?.bytes, bytes), rank: (row) => row.usage?.bytes ?? -1 },
   { id: 'rate', title: 'Records/s', hint: 'Written by producers', isMinor: true,
-    text: (row) => rate(row.usage?.rates?.recordsIn), rank: (row) => row.usage?.rates?.recordsIn ?? -1 },
+    text: (row) => sumOf(row.usage, row.usage?.rates?.recordsIn, rate), rank: (row) => row.usage?.rates?.recordsIn ?? -1 },
   { id: 'health', title: 'Health', text: (row) => row.health.text, state: (row) => row.health.state, rank: (row) => HEALTH.indexOf(row.health.state) },
 ];
+
+/**
+ * "3", or "1 to 3" if its partitions differ.
+ * @param {Topic} topic
+ */
+export function copiesOf({ replicationFactor, maxReplicationFactor }) {
+  return number(replicationFactor) + (maxReplicationFactor > replicationFactor ? ` to ${maxReplicationFactor}` : '');
+}
+
+/**
+ * Says what the numbers of topics lack.
+ * @param {string} id of the element
+ * @param {Known} known
+ */
+export function showTopicCoverage(id, { cluster, usage, usageFailure, partitions }) {
+  showCoverage(byId(id), usageFailure ? [usage?.coverage] : [cluster?.coverage, usage?.coverage, partitions], usageFailure);
+}
 
 /**
  * The worst that holds for a topic's partitions.
@@ -55,18 +83,22 @@ export function healthOf(topic, cluster) {
 }
 
 export class TopicList {
-  #table = new SortedTable(byId('topics'), 'Topics', COLUMNS, 'name');
+  #table;
   #filter = /** @type {HTMLInputElement} */ (byId('filter'));
   #internal = /** @type {HTMLInputElement} */ (byId('internal'));
   #history = new HistoryCharts('cluster-history', ['partitions', 'latency', 'records', 'bytes'], { records: ALL_TOPICS, bytes: ALL_TOPICS });
   #known;
 
-  /** @param {Known} known */
-  constructor(known) {
+  /**
+   * @param {Known} known
+   * @param {() => void} onSelection
+   */
+  constructor(known, onSelection) {
     this.#known = known;
+    this.#table = new SortedTable(byId('topics'), 'Topics', COLUMNS, 'name', onSelection);
     this.#filter.addEventListener('input', () => {
       keepInAddress('filter', this.#filter.value);
-      this.draw();
+      onSelection();
     });
     this.#internal.addEventListener('change', () => this.draw());
   }
@@ -81,20 +113,24 @@ export class TopicList {
     this.#history.stop();
   }
 
+  selection() {
+    return { filter: this.#filter.value.trim(), sort: this.#table.sort };
+  }
+
   draw() {
-    const { cluster, usage } = this.#known;
+    const { cluster, usage, pending } = this.#known;
     if (!cluster) {
       this.#table.show([], 'Asking the brokers.');
       return;
     }
-    mark(byId('view-topics'), 'data-long', cluster.topics.filter((topic) => !topic.internal).length > SHORT_TABLE);
+    mark(byId('view-topics'), 'data-long', cluster.totals.topics - cluster.totals.internalTopics.length > SHORT_TABLE);
     const wanted = this.#filter.value.trim();
+    const none = wanted === '' ? 'There are no topics yet. Create one with any Kafka client and it appears here.' : `No topic has “${wanted}” in its name.`;
     const usages = new Map(usage?.topics.map((each) => [each.name, each]));
     this.#table.show(cluster.topics
       .filter((topic) => topic.name.toLowerCase().includes(wanted.toLowerCase()) && (this.#internal.checked || !topic.internal))
       .map((topic) => ({ ...topic, usage: usages.get(topic.name), health: healthOf(topic, cluster) })),
-    wanted === '' ? 'There are no topics yet. Create one with any Kafka client and it appears here.' : `No topic has “${wanted}” in its name.`);
-    const gap = usage?.complete === false ? 'A broker is missing from the sums, so they may be too low.' : '';
-    say(byId('topics-note'), cluster.more ? `Only the first ${number(cluster.topics.length)} topics are listed.` : gap);
+    pending.has('cluster') ? 'Asking the brokers.' : none);
+    showTopicCoverage('topics-note', this.#known);
   }
 }

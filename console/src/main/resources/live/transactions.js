@@ -1,8 +1,10 @@
 // The open transactions, as their coordinators know them. Asked for only while they are on screen.
 
 import { ask } from './api.js';
+import { showCoverage } from './coverage.js';
 import { byId, rows } from './dom.js';
-import { age } from './words.js';
+import { Poll } from './poll.js';
+import { age, duration } from './words.js';
 
 const PERIOD_MS = 2000;
 /** Not more names for one transaction; the API has the rest. */
@@ -10,26 +12,24 @@ const MOST_PARTITIONS = 20;
 
 export class Transactions {
   #root = byId('transactions');
-  #timer = null;
+  #poll = new Poll((report, failure) => this.#show(report, failure), () => PERIOD_MS);
 
-  setShown(isShown) {
-    clearInterval(this.#timer);
-    if (isShown) {
-      this.#look();
-      this.#timer = setInterval(() => this.#look(), PERIOD_MS);
-    }
+  open() {
+    this.#root.replaceChildren();
+    showCoverage(byId('transactions-note'), []);
+    this.#poll.follow(() => ask('/api/transactions'));
   }
 
-  #look() {
-    if (!document.hidden) {
-      ask('/api/transactions').then((report) => this.#show(report.transactions), () => {});
-    }
+  close() {
+    this.#poll.stop();
   }
 
-  #show(transactions) {
+  #show(report, failure) {
+    const transactions = report?.transactions ?? [];
+    showCoverage(byId('transactions-note'), [report?.coverage], failure);
     rows(this.#root, 'Open transactions', ['Transactional id', 'State', 'Open for', 'Timeout', 'Producer', 'Coordinator', 'Partitions'],
-      transactions.map((each) => [each.transactionalId, each.state, age(each.ageMs), age(each.timeoutMs), each.producerId, each.coordinator,
+      transactions.map((each) => [each.transactionalId, each.state, age(each.ageMs), duration(each.timeoutMs), each.producerId, each.coordinator,
         each.partitions.slice(0, MOST_PARTITIONS).join(', ') + (each.partitions.length > MOST_PARTITIONS ? ', …' : '')]),
-      'No transaction is open.');
+      report?.coverage.complete && !failure ? 'No transaction is open.' : 'Whether a transaction is open is not known.');
   }
 }

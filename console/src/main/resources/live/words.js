@@ -51,6 +51,14 @@ export function age(ms) {
   return ms < 172_800_000 ? `${Math.round(ms / 3_600_000)} h` : `${Math.round(ms / 86_400_000)} days`;
 }
 
+const UNITS = [[86_400_000, 'day'], [3_600_000, 'h'], [60_000, 'min'], [1000, 's'], [1, 'ms']];
+
+/** A setting's time, which is never rounded: "1 h 30 min", "2 days 12 h". */
+export function duration(ms) {
+  const parts = UNITS.map(([size, unit], i) => [Math.floor((i === 0 ? ms : ms % UNITS[i - 1][0]) / size), unit]);
+  return parts.filter(([amount]) => amount > 0).map(([amount, unit]) => (unit === 'day' ? count(amount, unit) : `${amount} ${unit}`)).join(' ') || '0 ms';
+}
+
 /** "1, 2 and 3", "nobody". */
 export function list(ids) {
   if (!ids || ids.length === 0) {
@@ -88,6 +96,7 @@ const KINDS = {
   ISR_EXPANDING: ['ISR grows', 'isr'],
   ISR_UPDATED: ['ISR agreed', 'isr'],
   ISR_REFUSED: ['ISR refused', 'isr'],
+  OFFLINE: ['offline', 'trouble'],
   TRUNCATED: ['log cut', 'trouble'],
   RESTARTED: ['log begun anew', 'trouble'],
   ALIGNED: ['log aligned', 'leaders'],
@@ -114,6 +123,12 @@ export function kind(event) {
     return event.removed.length > 0 ? 'ISR shrank' : 'ISR grew';
   }
   return KINDS[name]?.[0] ?? name.toLowerCase().replaceAll('_', ' ');
+}
+
+/** The kinds that the broker must send for a family, with commas between them. The page has two kinds of its own. */
+export function kindsOf(wanted) {
+  const kinds = Object.keys(KINDS).filter((name) => family(name) === wanted);
+  return kinds.flatMap((name) => ({ ALIGNED: ['TRUNCATED', 'RESTARTED'], MOVED: ['ISR_UPDATED'] }[name] ?? name)).join();
 }
 
 /** What family an event belongs to: isr, leaders or trouble. */

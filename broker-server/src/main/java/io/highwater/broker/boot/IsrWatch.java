@@ -56,8 +56,20 @@ final class IsrWatch implements ImageListener {
                     && !before.inSyncReplicas().equals(changed.after().inSyncReplicas())) {
                 onChange(before, changed.after(), change.after(), logged);
             }
+            if (before != null && before.leader() != PartitionView.NO_LEADER) {
+                noteIfOffline(before.leader(), changed.after(), change.after());
+            }
         }
         logged.forEach((text, partitions) -> LOG.info("{} {}", names(partitions), text));
+    }
+
+    private void noteIfOffline(int formerLeader, PartitionView after, ClusterImage image) {
+        if (after.leader() == PartitionView.NO_LEADER && countsHere(after, image)) {
+            Removal cause = cause(formerLeader, after, image);
+            String text = "It has no leader, so clients can neither write nor read"
+                    + (cause == null ? "" : ": " + cause.text());
+            journal.add(Kind.OFFLINE, after.topicPartition(), after.leaderEpoch(), text);
+        }
     }
 
     private static String names(List<TopicPartition> partitions) {

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * Which events are asked for.
  *
  * @param partition of one partition only; null for all
- * @param kind name of a {@link io.highwater.broker.inspection.journal.JournalEntry.Kind}; null for all
+ * @param kind names of {@link JournalEntry.Kind}s with commas between them; null for all
  * @param sinceNumber of the journal's events: this one and later ones; -1 for the newest ones
  * @param sinceWallMs not before that, in milliseconds since 1970; 0 for all
  * @param limit at most so many
@@ -25,7 +25,8 @@ public record EventFilter(
     /** Whether it is one of these. */
     public boolean accepts(JournalEntry entry) {
         return entry.wallMs() >= sinceWallMs
-                && (kind == null || kind.equals(entry.kind().name()))
+                && (kind == null
+                        || ("," + kind + ",").contains("," + entry.kind().name() + ","))
                 && (partition == null || partition.asKafkas().equals(entry.partition()));
     }
 }

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param acks whether topics are wanted that clients write to without acks=all
  * @param groupFacts what is wanted about why groups rebalance or stand still; null for nothing
  * @param node what is wanted about the broker itself; null for nothing
+ * @param groupsAfter with {@code groups}: only those whose ids sort after this one; null for the first ones
  */
 public record InspectionRequest(
         List<PartitionName> replicas,
@@ -25,7 +26,8 @@ public record InspectionRequest(
         boolean transactions,
         boolean acks,
         @Nullable GroupQuery groupFacts,
-        @Nullable NodeQuery node) {
+        @Nullable NodeQuery node,
+        @Nullable String groupsAfter) {
     /** More in one request are cut off. */
     public static final int MOST_REPLICAS = 1_000;
 
@@ -35,6 +37,20 @@ public record InspectionRequest(
     /** Only whether it answers. */
     public static final InspectionRequest NOTHING =
             new InspectionRequest(List.of(), List.of(), null, null, false, false, false);
+
+    /** With the first groups, if any. */
+    public InspectionRequest(
+            List<PartitionName> replicas,
+            List<Position> positions,
+            @Nullable EventFilter events,
+            @Nullable IsrFilter isrChanges,
+            boolean groups,
+            boolean transactions,
+            boolean acks,
+            @Nullable GroupQuery groupFacts,
+            @Nullable NodeQuery node) {
+        this(replicas, positions, events, isrChanges, groups, transactions, acks, groupFacts, node, null);
+    }
 
     /** Without a question about the broker itself. */
     public InspectionRequest(
@@ -83,7 +99,7 @@ public record InspectionRequest(
     /** The same with a question about the broker itself. */
     public InspectionRequest with(NodeQuery query) {
         return new InspectionRequest(
-                replicas, positions, events, isrChanges, groups, transactions, acks, groupFacts, query);
+                replicas, positions, events, isrChanges, groups, transactions, acks, groupFacts, query, groupsAfter);
     }
 
     /** Asks for the state of replicas. */
@@ -106,9 +122,9 @@ public record InspectionRequest(
         return new InspectionRequest(List.of(), List.of(), null, filter, false, false, false);
     }
 
-    /** Asks for the groups that it coordinates. */
-    public static InspectionRequest coordinatedGroups() {
-        return new InspectionRequest(List.of(), List.of(), null, null, true, false, false);
+    /** Asks for the groups that it coordinates: those after this id, or with null the first ones. */
+    public static InspectionRequest coordinatedGroups(@Nullable String after) {
+        return new InspectionRequest(List.of(), List.of(), null, null, true, false, false, null, null, after);
     }
 
     /** Asks why groups rebalance or stand still. */

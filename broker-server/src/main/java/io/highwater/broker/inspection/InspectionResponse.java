@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param groups those that it coordinates
  * @param transactions the open ones that it coordinates
  * @param acks of the partitions that it leads
- * @param groupFacts comes with {@code groups} if those are not ready
+ * @param groupFacts comes with {@code groups} or {@code transactions} if those are not ready
  * @param notLoaded a sentence for each codec and metrics reporter that it cannot load; comes with {@code acks}
  * @param stalledDisks a phrase for each log directory whose disk hangs or crawls; comes with {@code groupFacts}
  * @param node also null if it does not serve as a broker yet

@@ -106,6 +106,10 @@ class IsrWatchTest {
         watch.onChange(change(true, offline, partition(1, List.of(1), 6)));
 
         assertThat(counted()).containsExactly("fenced 1", "elected 1");
+        assertThat(journal.newest(Journal.CAPACITY, each -> each.kind() == JournalEntry.Kind.OFFLINE))
+                .extracting(JournalEntry::text)
+                .containsExactly(
+                        "It has no leader, so clients can neither write nor read: the controller has fenced broker 3");
     }
 
     private List<String> counted() {

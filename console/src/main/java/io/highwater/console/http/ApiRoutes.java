@@ -3,18 +3,19 @@ package io.highwater.console.http;
 import io.highwater.broker.inspection.EventFilter;
 import io.highwater.broker.inspection.IsrFilter;
 import io.highwater.broker.inspection.PartitionName;
-import io.highwater.broker.inspection.journal.IsrChange;
 import io.highwater.broker.inspection.journal.JournalEntry;
 import io.highwater.broker.observe.http.AnswerThread;
 import io.highwater.broker.observe.http.BadRequestException;
 import io.highwater.broker.observe.http.HttpRoutes;
 import io.highwater.broker.observe.http.JsonAnswers;
 import io.highwater.broker.observe.http.Route;
-import io.highwater.broker.observe.lint.LintFinding;
 import io.highwater.console.step.ClusterSteps;
 import io.highwater.console.step.StepCommand;
 import io.highwater.console.view.ClusterView;
+import io.highwater.console.view.Covered;
 import io.highwater.console.view.EventCursor;
+import io.highwater.console.view.LintReport;
+import io.highwater.console.view.Selection;
 import io.highwater.console.view.TopicReport;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.ArrayList;
@@ -53,16 +54,29 @@ public final class ApiRoutes implements HttpRoutes {
     @Override
     public List<Route> routes() {
         return List.of(
-                Route.get("/api/cluster", json(request -> view::cluster)),
+                Route.get("/api/cluster", json(this::cluster), "filter", "sort", "topic"),
                 Route.get("/api/topics/NAME", json(this::topic), "from"),
                 Route.get("/api/partitions/TOPIC/NUMBER", json(this::partition)),
                 Route.get("/api/events", json(this::events), "partition", "broker", "kind", "since", "limit"),
                 Route.get("/api/isr-changes", json(this::isrChanges), "partition", "broker"),
-                Route.get("/api/groups", json(request -> view::groups)),
-                Route.get("/api/usage", json(request -> view::usage)),
+                Route.get("/api/groups", json(this::groups), "filter", "sort", "topic", "group"),
+                Route.get("/api/usage", json(this::usage), "filter", "sort", "topic"),
                 Route.get("/api/transactions", json(request -> view::transactions)),
-                Route.get("/api/lint", json(request -> () -> view.lint().thenApply(Findings::new))),
-                Route.get("/api/live", this::live, "partitions", "events", "since", "cluster", "groups", "hz"),
+                Route.get("/api/lint", json(this::lint), "filter", "limit"),
+                Route.get(
+                        "/api/live",
+                        this::live,
+                        "partitions",
+                        "events",
+                        "since",
+                        "cluster",
+                        "groups",
+                        "hz",
+                        "kind",
+                        "filter",
+                        "sort",
+                        "topic",
+                        "group"),
                 Route.get("/api/step", json(request -> () -> steps.on(StepCommand.LOOK, -1))),
                 Route.post("/api/step/hold", json(this::stepCommand), "broker", "follower"),
                 Route.post("/api/step/release", json(this::stepCommand), "broker", "follower"),
@@ -81,17 +95,47 @@ public final class ApiRoutes implements HttpRoutes {
         return request -> answers.answer(request, question.read(request));
     }
 
-    /** An object with one list, so that it can get other members later. */
-    private record Findings(List<LintFinding> findings) {}
+    private Supplier<CompletionStage<?>> cluster(HttpServerRequest request) throws BadRequestException {
+        Selection selection = selection(request, Selection.TOPIC_SORTS);
+        return () -> view.cluster(selection);
+    }
 
-    private record Changes(List<IsrChange> changes) {}
+    private Supplier<CompletionStage<?>> usage(HttpServerRequest request) throws BadRequestException {
+        Selection selection = selection(request, Selection.TOPIC_SORTS);
+        return () -> view.usage(selection);
+    }
+
+    private Supplier<CompletionStage<?>> groups(HttpServerRequest request) throws BadRequestException {
+        Selection selection = selection(request, Selection.GROUP_SORTS);
+        return () -> view.groups(selection);
+    }
+
+    private Supplier<CompletionStage<?>> lint(HttpServerRequest request) throws BadRequestException {
+        Selection selection = selection(request, List.of());
+        int limit = (int) number(request, "limit", LintReport.MOST_FINDINGS, 0, LintReport.MOST_FINDINGS);
+        return () -> view.lint(selection, limit);
+    }
+
+    private static Selection selection(HttpServerRequest request, List<String> columns) throws BadRequestException {
+        Selection selection = new Selection(
+                request.getParam("filter", ""),
+                request.getParam("sort"),
+                request.getParam("topic"),
+                request.getParam("group"));
+        if (selection.sort() != null && !columns.contains(selection.column())) {
+            throw new BadRequestException(
+                    BAD_REQUEST,
+                    "sort=" + selection.sort() + " names no column; there are " + String.join(", ", columns));
+        }
+        return selection;
+    }
 
     private Supplier<CompletionStage<?>> topic(HttpServerRequest request) throws BadRequestException {
         String name = Route.part(request, 2);
         int from = (int) number(request, "from", 0, 0, Integer.MAX_VALUE - ClusterView.TOPIC_PAGE);
         requireTopic(name);
         return () -> {
-            CompletionStage<TopicReport> report = view.topic(name, from);
+            CompletionStage<Covered<TopicReport>> report = view.topic(name, from);
             return report == null
                     ? CompletableFuture.failedFuture(new BadRequestException(NOT_FOUND, "there is no topic " + name))
                     : report;
@@ -109,16 +153,11 @@ public final class ApiRoutes implements HttpRoutes {
         if (!view.knows(name)) {
             throw new BadRequestException(NOT_FOUND, "topic " + name.topic() + " has no partition " + name.partition());
         }
-        return () -> view.partitions(List.of(name)).thenApply(reports -> reports.get(0));
+        return () -> view.partition(name);
     }
 
     private Supplier<CompletionStage<?>> events(HttpServerRequest request) throws BadRequestException {
-        String kind = request.getParam("kind");
-        if (kind != null && kinds().noneMatch(kind::equals)) {
-            throw new BadRequestException(
-                    BAD_REQUEST,
-                    "there is no kind " + kind + "; there are " + kinds().collect(Collectors.joining(", ")));
-        }
+        String kind = kindParameter(request);
         Since since = since(request);
         int limit = (int) number(request, "limit", DEFAULT_EVENTS, 1, EventFilter.MOST);
         EventFilter filter = new EventFilter(partitionParameter(request), kind, -1, since.wallMs(), limit);
@@ -134,13 +173,25 @@ public final class ApiRoutes implements HttpRoutes {
                 : new Since(null, number(request, "since", 0, 0, Long.MAX_VALUE));
     }
 
+    private static @Nullable String kindParameter(HttpServerRequest request) throws BadRequestException {
+        String text = request.getParam("kind");
+        for (String kind : text == null ? new String[0] : text.split(",", -1)) {
+            if (kinds().noneMatch(kind::equals)) {
+                throw new BadRequestException(
+                        BAD_REQUEST,
+                        "there is no kind " + kind + "; there are " + kinds().collect(Collectors.joining(", ")));
+            }
+        }
+        return text;
+    }
+
     private static Stream<String> kinds() {
         return Stream.of(JournalEntry.Kind.values()).map(Enum::name);
     }
 
     private Supplier<CompletionStage<?>> isrChanges(HttpServerRequest request) throws BadRequestException {
         IsrFilter filter = new IsrFilter(partitionParameter(request), brokerParameter(request, "broker"));
-        return () -> view.isrChanges(filter).thenApply(Changes::new);
+        return () -> view.isrChanges(filter);
     }
 
     private void live(HttpServerRequest request) throws BadRequestException {
@@ -159,13 +210,16 @@ public final class ApiRoutes implements HttpRoutes {
             }
             names.add(name);
         }
+        boolean wantsGroups = "1".equals(request.getParam("groups"));
         LiveStream.Wanted wanted = new LiveStream.Wanted(
                 names,
                 "1".equals(request.getParam("events")),
                 since(request),
                 "1".equals(request.getParam("cluster")),
-                "1".equals(request.getParam("groups")),
-                (int) number(request, "hz", LiveStream.DEFAULT_HZ, 1, LiveStream.MOST_HZ));
+                wantsGroups,
+                (int) number(request, "hz", LiveStream.DEFAULT_HZ, 1, LiveStream.MOST_HZ),
+                kindParameter(request),
+                selection(request, wantsGroups ? Selection.GROUP_SORTS : Selection.TOPIC_SORTS));
         if (!streams.open(request, wanted)) {
             throw new BadRequestException(
                     UNAVAILABLE,

@@ -4,11 +4,16 @@ import io.highwater.broker.inspection.EventFilter;
 import io.highwater.broker.inspection.PartitionName;
 import io.highwater.console.view.ClusterReport;
 import io.highwater.console.view.ClusterView;
+import io.highwater.console.view.Covered;
 import io.highwater.console.view.EventCursor;
+import io.highwater.console.view.EventsReport;
 import io.highwater.console.view.GroupsReport;
 import io.highwater.console.view.PartitionReport;
+import io.highwater.console.view.Selection;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -27,7 +32,10 @@ final class LiveStream {
     private static final long FULL_MS = 5_000;
     private static final long EVENTS_MS = 400;
     private static final long SLOW_MS = 1_000;
-    private static final long STILL_HERE_MS = 10_000;
+
+    /** A page that hears nothing for a few of these takes its broker for frozen. */
+    private static final long STILL_HERE_MS = 1_000;
+
     private static final int FIRST_EVENTS = 200;
 
     private final ClusterView view;
@@ -38,8 +46,8 @@ final class LiveStream {
     private List<PartitionReport> told = List.of();
     private @Nullable ClusterReport toldCluster;
     private @Nullable GroupsReport toldGroups;
+    private final Map<String, List<String>> toldGaps = new HashMap<>();
     private Since since;
-    private boolean eventsBegun;
     private long toldAllAtMs;
     private long lastSentMs;
     private volatile boolean closed;
@@ -53,9 +61,18 @@ final class LiveStream {
      * @param cluster whether it shows brokers and topics
      * @param groups whether it shows groups
      * @param hz how often partitions are looked at, in times a second
+     * @param kind of events, as in {@link EventFilter}
+     * @param selection its filter and sort are those of the groups if it shows them, or else of the topics
      */
     record Wanted(
-            List<PartitionName> partitions, boolean events, Since since, boolean cluster, boolean groups, int hz) {}
+            List<PartitionName> partitions,
+            boolean events,
+            Since since,
+            boolean cluster,
+            boolean groups,
+            int hz,
+            @Nullable String kind,
+            Selection selection) {}
 
     /** Where the news go. */
     interface Sink {
@@ -101,8 +118,6 @@ final class LiveStream {
         }
     }
 
-    private record Partitions(List<PartitionReport> partitions) {}
-
     long periodMs() {
         return 1_000 / wanted.hz;
     }
@@ -138,7 +153,8 @@ final class LiveStream {
     private CompletionStage<?> partitions() {
         long nowMs = nowMs();
         boolean all = nowMs - toldAllAtMs >= FULL_MS || told.isEmpty();
-        return view.partitions(wanted.partitions, periodMs() * 3 / 4).thenAccept(reports -> {
+        return view.partitions(wanted.partitions, periodMs() * 3 / 4).thenAccept(answer -> {
+            List<PartitionReport> reports = answer.body().partitions();
             List<PartitionReport> news = new ArrayList<>();
             List<PartitionReport> nowTold = new ArrayList<>();
             for (int i = 0; i < reports.size(); i++) {
@@ -153,50 +169,44 @@ final class LiveStream {
             if (all) {
                 toldAllAtMs = nowMs;
             }
-            if (!news.isEmpty()) {
-                send("partitions", new Partitions(news));
-            }
+            tell("partitions", new Covered<>(new ClusterView.Partitions(news), answer.coverage()), !news.isEmpty());
         });
     }
 
     private CompletionStage<?> events() {
         Since from = since;
         int limit = from.isForward() ? EventFilter.MOST : FIRST_EVENTS;
-        EventFilter filter = new EventFilter(null, null, -1, from.wallMs(), limit);
-        return view.events(filter, from.cursor(), -1).thenAccept(report -> {
+        EventFilter filter = new EventFilter(null, wanted.kind, -1, from.wallMs(), limit);
+        return view.events(filter, from.cursor(), -1).thenAccept(answer -> {
+            EventsReport report = answer.body();
             EventCursor next = EventCursor.parse(report.next());
             since = next == null ? from : new Since(next, from.wallMs());
-            // The first answer is sent even if it has no events: its cursor says where a page goes on that has lost its
-            // stream.
-            if (!report.events().isEmpty() || !eventsBegun) {
-                send("events", report);
-            }
-            eventsBegun = true;
+            tell("events", answer, !report.events().isEmpty());
         });
     }
 
     private CompletionStage<?> cluster() {
-        return view.cluster().thenAccept(report -> {
-            if (report.isNewsAfter(toldCluster)) {
-                toldCluster = report;
-                send("cluster", report);
-            }
-        });
+        return view.cluster(wanted.groups ? wanted.selection.onlyNames() : wanted.selection)
+                .thenAccept(answer -> {
+                    tell("cluster", answer, answer.body().isNewsAfter(toldCluster));
+                    toldCluster = answer.body();
+                });
     }
 
     private CompletionStage<?> groups() {
-        return view.groups().thenAccept(report -> {
-            if (!report.equals(toldGroups)) {
-                toldGroups = report;
-                send("groups", report);
-            }
+        return view.groups(wanted.selection).thenAccept(answer -> {
+            tell("groups", answer, !answer.body().equals(toldGroups));
+            toldGroups = answer.body();
         });
     }
 
-    private void send(String event, Object data) {
-        if (!closed) {
+    /** The first answer of each kind is news, and so is one that has other gaps. */
+    private void tell(String event, Covered<?> answer, boolean isNews) {
+        List<String> gaps = answer.coverage().gaps();
+        boolean hasOtherGaps = !gaps.equals(toldGaps.put(event, gaps));
+        if (!closed && (isNews || hasOtherGaps)) {
             lastSentMs = nowMs();
-            sink.send(event, data);
+            sink.send(event, answer);
         }
     }
 

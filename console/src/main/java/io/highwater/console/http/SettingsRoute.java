@@ -7,6 +7,9 @@ import io.highwater.broker.observe.http.HttpRoutes;
 import io.highwater.broker.observe.http.JsonAnswers;
 import io.highwater.broker.observe.http.Route;
 import io.highwater.broker.observe.plugin.ConsoleContext;
+import io.highwater.broker.time.Clock;
+import io.highwater.console.view.Coverage;
+import io.highwater.console.view.Gaps;
 import io.highwater.controlplane.ClusterImage;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.Comparator;
@@ -23,10 +26,14 @@ public final class SettingsRoute implements HttpRoutes {
     private final ConsoleContext node;
     private final JsonAnswers answers;
 
-    private record Settings(List<Entry> settings) {}
+    private record Settings(List<Entry> settings, Coverage coverage) {}
 
     /** {@code own} if the topic sets it; otherwise the value is this node's default. */
-    private record Entry(String name, @Nullable String value, boolean own) {}
+    private record Entry(
+            String name,
+            @Nullable String value,
+            boolean own,
+            @Nullable String defaultValue) {}
 
     /** Reads nothing yet. */
     public SettingsRoute(ConsoleContext node) {
@@ -51,10 +58,17 @@ public final class SettingsRoute implements HttpRoutes {
 
     private Settings settings(Map<String, String> own) {
         Map<String, String> values = node.currentConfig().get().topicConfig(own);
-        return new Settings(SettingTable.TOPIC.all().stream()
-                .filter(each -> !each.sensitive() && (!each.internal() || own.containsKey(each.name())))
-                .map(each -> new Entry(each.name(), values.get(each.name()), own.containsKey(each.name())))
-                .sorted(Comparator.comparing(Entry::name))
-                .toList());
+        Map<String, String> defaults = node.currentConfig().get().topicConfig(Map.of());
+        return new Settings(
+                SettingTable.TOPIC.all().stream()
+                        .filter(each -> !each.sensitive() && (!each.internal() || own.containsKey(each.name())))
+                        .map(each -> new Entry(
+                                each.name(),
+                                values.get(each.name()),
+                                own.containsKey(each.name()),
+                                defaults.get(each.name())))
+                        .sorted(Comparator.comparing(Entry::name))
+                        .toList(),
+                new Gaps().metadata(node.controllerId().getAsInt()).at(Clock.SYSTEM.wallMs()));
     }
 }

@@ -1,7 +1,9 @@
 package io.highwater.console.step;
 
 import io.highwater.broker.inspection.Cause;
+import io.highwater.broker.time.Clock;
 import io.highwater.console.view.BrokerAnswers;
+import io.highwater.console.view.Gaps;
 import io.highwater.console.why.WhyReport;
 import io.highwater.console.why.WhyReport.Finding;
 import io.highwater.controlplane.BrokerView;
@@ -68,6 +70,7 @@ public final class ClusterSteps {
      * does not answer: it may have done it, or not.
      */
     public CompletionStage<@Nullable StepReport> on(StepCommand command, int leader) {
+        long askedMs = Clock.SYSTEM.wallMs();
         Map<Integer, CompletionStage<@Nullable StepState>> asked = new HashMap<>();
         for (BrokerView broker : image.get().brokers()) {
             if (broker.id() != nodeId) {
@@ -85,7 +88,8 @@ public final class ClusterSteps {
                 steps.holding().forEach(follower -> holding.add(new StepReport.Hold(broker, follower)));
                 held.addAll(steps.held());
             });
-            return new StepReport(isEnabled(), holding, held);
+            Gaps gaps = new Gaps().silent(asked.keySet(), answers.keySet(), "other fetches may be held too");
+            return new StepReport(isEnabled(), holding, held, gaps.at(askedMs));
         });
     }
 

@@ -1,5 +1,6 @@
 package io.highwater.console.step;
 
+import io.highwater.console.view.Coverage;
 import java.util.List;
 
 /**
@@ -9,7 +10,7 @@ import java.util.List;
  * @param holding which followers' fetches are held, and at which leader
  * @param held all fetches that wait, by leader and then the oldest first
  */
-public record StepReport(boolean enabled, List<Hold> holding, List<HeldFetch> held) {
+public record StepReport(boolean enabled, List<Hold> holding, List<HeldFetch> held, Coverage coverage) {
     /**
      * Fetches are held.
      *

@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
  * @param controller the active controller, -1 if the broker that answers does not know
  * @param metadataOffset how far that broker has read the metadata log
  * @param brokers ascending by id
- * @param more whether there are more topics
- * @param topics by name
+ * @param totals of all topics, whichever are listed
+ * @param more whether more topics were selected than are listed
+ * @param topics in the order of the {@link Selection}
  */
 public record ClusterReport(
         String clusterId,
@@ -21,6 +22,7 @@ public record ClusterReport(
         int controller,
         long metadataOffset,
         List<BrokerState> brokers,
+        Totals totals,
         boolean more,
         List<TopicState> topics) {
 
@@ -60,7 +62,8 @@ public record ClusterReport(
      * @param name its name
      * @param internal whether it is Kafka's own
      * @param partitions how many it has
-     * @param replicationFactor copies of its first partition, without those that a move is adding
+     * @param replicationFactor the fewest copies that a partition has, without those that a move is adding
+     * @param maxReplicationFactor the most
      * @param minInsyncReplicas fewer refuse acks=all
      * @param underReplicated partitions that miss replicas in the ISR
      * @param atMinIsr partitions with a leader where one more failure stops writes with acks=all
@@ -72,11 +75,57 @@ public record ClusterReport(
             boolean internal,
             int partitions,
             int replicationFactor,
+            int maxReplicationFactor,
             int minInsyncReplicas,
             int underReplicated,
             int atMinIsr,
             int underMinIsr,
             int offline) {}
+
+    /**
+     * The sums of {@link TopicState}'s counts.
+     *
+     * @param fallenToMinIsr whether a topic is both under-replicated and at its minimum
+     * @param internalTopics the names of Kafka's own
+     */
+    public record Totals(
+            int topics,
+            int partitions,
+            int underReplicated,
+            int atMinIsr,
+            int underMinIsr,
+            int offline,
+            boolean fallenToMinIsr,
+            List<String> internalTopics) {
+        static Totals of(List<TopicState> all) {
+            return new Totals(
+                    all.size(),
+                    all.stream().mapToInt(TopicState::partitions).sum(),
+                    all.stream().mapToInt(TopicState::underReplicated).sum(),
+                    all.stream().mapToInt(TopicState::atMinIsr).sum(),
+                    all.stream().mapToInt(TopicState::underMinIsr).sum(),
+                    all.stream().mapToInt(TopicState::offline).sum(),
+                    all.stream().anyMatch(topic -> topic.atMinIsr > 0 && topic.underReplicated > 0),
+                    all.stream()
+                            .filter(TopicState::internal)
+                            .map(TopicState::name)
+                            .toList());
+        }
+    }
+
+    /** The same with the first of these topics. */
+    ClusterReport listing(List<TopicState> selected) {
+        List<TopicState> first = List.copyOf(selected.subList(0, Math.min(selected.size(), MOST_TOPICS)));
+        return new ClusterReport(
+                clusterId,
+                brokerId,
+                controller,
+                metadataOffset,
+                brokers,
+                totals,
+                first.size() < selected.size(),
+                first);
+    }
 
     /** Whether a topic is Kafka's own. */
     public static boolean isInternal(String topic) {
@@ -87,6 +136,7 @@ public record ClusterReport(
     public boolean isNewsAfter(@Nullable ClusterReport before) {
         return before == null
                 || controller != before.controller
+                || !totals.equals(before.totals)
                 || more != before.more
                 || !brokers.equals(before.brokers)
                 || !topics.equals(before.topics);

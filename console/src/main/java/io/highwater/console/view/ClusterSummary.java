@@ -4,6 +4,7 @@ import io.highwater.broker.cluster.balance.state.StoredMoves;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.TopicSettings;
 import io.highwater.broker.observe.history.PartitionCounts;
+import io.highwater.broker.observe.lint.DurabilityLint;
 import io.highwater.console.view.ClusterReport.BrokerState;
 import io.highwater.console.view.ClusterReport.TopicState;
 import io.highwater.controlplane.BrokerView;
@@ -13,6 +14,7 @@ import io.highwater.controlplane.PartitionView;
 import io.highwater.controlplane.TopicView;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -20,7 +22,7 @@ import java.util.TreeMap;
 import org.apache.kafka.common.Endpoint;
 
 /**
- * Makes a {@link ClusterReport} from the metadata and the list of brokers that do not answer. Pure. Costs a walk
+ * Makes a {@link ClusterReport} with all topics from the metadata and the list of brokers that do not answer. Pure. Costs a walk
  * through all partitions.
  */
 final class ClusterSummary {
@@ -48,7 +50,6 @@ final class ClusterSummary {
             topics.add(topic(topic));
         }
         topics.sort(Comparator.comparing(TopicState::name));
-        boolean more = topics.size() > ClusterReport.MOST_TOPICS;
         List<BrokerState> brokers = image.brokers().stream()
                 .sorted(Comparator.comparingInt(BrokerView::id))
                 .map(broker -> broker(broker, late, controller >= 0))
@@ -59,8 +60,9 @@ final class ClusterSummary {
                 controller,
                 image.offset(),
                 brokers,
-                more,
-                List.copyOf(more ? topics.subList(0, ClusterReport.MOST_TOPICS) : topics));
+                ClusterReport.Totals.of(topics),
+                false,
+                List.copyOf(topics));
     }
 
     private BrokerState broker(BrokerView broker, Late late, boolean hasController) {
@@ -87,7 +89,9 @@ final class ClusterSummary {
     private TopicState topic(TopicView topic) {
         int minInSync = settings.minInsyncReplicas(image, topic.name());
         PartitionCounts troubled = PartitionCounts.of(topic, minInSync);
+        IntSummaryStatistics copies = new IntSummaryStatistics();
         for (PartitionView partition : topic.partitions()) {
+            copies.accept(DurabilityLint.copiesOf(partition));
             for (int broker : partition.replicas()) {
                 int[] counted = counts.computeIfAbsent(broker, id -> new int[2]);
                 counted[0] += partition.leader() == broker ? 1 : 0;
@@ -98,15 +102,12 @@ final class ClusterSummary {
                 topic.name(),
                 ClusterReport.isInternal(topic.name()),
                 topic.partitions().size(),
-                topic.partitions().isEmpty() ? 0 : copies(topic.partitions().get(0)),
+                topic.partitions().isEmpty() ? 0 : copies.getMin(),
+                Math.max(0, copies.getMax()),
                 minInSync,
                 troubled.underReplicated(),
                 troubled.atMinIsr(),
                 troubled.underMinIsr(),
                 troubled.offline());
-    }
-
-    private static int copies(PartitionView partition) {
-        return partition.replicas().size() - partition.addingReplicas().size();
     }
 }

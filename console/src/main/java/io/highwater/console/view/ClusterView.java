@@ -2,7 +2,6 @@ package io.highwater.console.view;
 
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.TopicSettings;
-import io.highwater.broker.inspection.CoordinatedGroup;
 import io.highwater.broker.inspection.EventFilter;
 import io.highwater.broker.inspection.EventPage;
 import io.highwater.broker.inspection.InspectionRequest;
@@ -21,6 +20,8 @@ import io.highwater.broker.observe.lint.DurabilityLint;
 import io.highwater.broker.observe.lint.LintFinding;
 import io.highwater.broker.observe.status.BrokerStatus;
 import io.highwater.broker.observe.status.Peers;
+import io.highwater.console.view.ClusterReport.TopicState;
+import io.highwater.console.view.UsageReport.TopicUsage;
 import io.highwater.controlplane.BrokerView;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.PartitionView;
@@ -29,14 +30,18 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.kafka.common.internals.Topic;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +53,9 @@ public final class ClusterView {
     /** More partitions of a topic are a page further. */
     public static final int TOPIC_PAGE = 200;
 
+    /** For this broker's own answer, which waits for its coordinators. */
+    private static final long OWN_TIMEOUT_MS = 8_000;
+
     private final BrokerStatus self;
     private final Peers peers;
     private final Supplier<ClusterImage> image;
@@ -55,12 +63,15 @@ public final class ClusterView {
     private final TopicSettings settings;
     private final LongSupplier wallClockMs;
     private final Executor merging;
-    private final Shared<GroupsReport> groups = new Shared<>();
-    private final Shared<TransactionsReport> transactions = new Shared<>();
-    private final Shared<UsageReport> usage = new Shared<>();
+    private final Shared<Covered<GroupsReport>> groups = new Shared<>(
+            System::nanoTime,
+            all -> all.body().groups().stream().mapToInt(GroupMerge::entriesOf).sum());
+    private final Shared<Covered<TransactionsReport>> transactions = new Shared<>();
+    private final Shared<Covered<UsageReport>> usage =
+            new Shared<>(System::nanoTime, all -> all.body().topics().size());
     private final UsageMeter meter = new UsageMeter();
     private final SummaryCache summaries = new SummaryCache();
-    private final RecentReports reports = new RecentReports(this::partitions);
+    private final RecentReports reports = new RecentReports(this::reportsOn);
 
     /**
      * Asks nothing yet.
@@ -86,8 +97,22 @@ public final class ClusterView {
         this.merging = merging;
     }
 
-    /** All brokers and topics. */
-    public CompletionStage<ClusterReport> cluster() {
+    /** All brokers, the totals of all topics, and the selected topics. */
+    public CompletionStage<Covered<ClusterReport>> cluster(Selection selection) {
+        CompletionStage<Map<String, TopicUsage>> sizes = TopicLists.sortsByUsage(selection)
+                ? allUsage().thenApply(all -> TopicLists.byName(all.body()))
+                : CompletableFuture.completedFuture(Map.of());
+        return summary().thenCombine(sizes, (summary, used) -> {
+            ClusterReport all = summary.report();
+            List<TopicState> selected = TopicLists.select(all.topics(), used, selection);
+            ClusterReport listed = all.listing(selected);
+            Gaps gaps =
+                    new Gaps().metadata(all.controller()).cut(listed.topics().size(), selected.size(), "topics");
+            return new Covered<>(listed, gaps.at(wallClockMs.getAsLong() - summary.ageMs()));
+        });
+    }
+
+    private CompletionStage<SummaryCache.Aged> summary() {
         return askAll(InspectionRequest.NOTHING).thenApply(answers -> {
             ClusterImage now = image.get();
             ClusterSummary.Late late = new ClusterSummary.Late(new TreeSet<>(), new TreeSet<>());
@@ -124,7 +149,7 @@ public final class ClusterView {
     }
 
     /** {@link #TOPIC_PAGE} partitions of a topic, from that one on; null if there is no such topic. */
-    public @Nullable CompletionStage<TopicReport> topic(String name, int from) {
+    public @Nullable CompletionStage<Covered<TopicReport>> topic(String name, int from) {
         TopicView topic = image.get().topic(name);
         if (topic == null) {
             return null;
@@ -134,11 +159,31 @@ public final class ClusterView {
         for (int index = from; index < Math.min(count, from + TOPIC_PAGE); index++) {
             page.add(new PartitionName(name, index));
         }
-        return partitions(page).thenApply(reports -> new TopicReport(name, count, from + TOPIC_PAGE < count, reports));
+        long askedMs = wallClockMs.getAsLong();
+        return reportsOn(page)
+                .thenApply(reports -> new Covered<>(
+                        new TopicReport(name, count, from + TOPIC_PAGE < count, reports),
+                        gapsOf(reports).cut(reports.size(), count, "partitions").at(askedMs)));
     }
 
-    /** Reports on each of these, in their order; one that does not exist says so in its error. */
-    public CompletionStage<List<PartitionReport>> partitions(List<PartitionName> names) {
+    /** One partition; if it does not exist, its error says so. */
+    public CompletionStage<Covered<PartitionReport>> partition(PartitionName name) {
+        long askedMs = wallClockMs.getAsLong();
+        return reportsOn(List.of(name))
+                .thenApply(
+                        reports -> new Covered<>(reports.get(0), gapsOf(reports).at(askedMs)));
+    }
+
+    private Gaps gapsOf(List<PartitionReport> reports) {
+        List<Integer> unknown = reports.stream()
+                .flatMap(report -> report.replicas().stream())
+                .filter(replica -> !replica.known())
+                .map(ReplicaStatus::broker)
+                .toList();
+        return new Gaps().metadata(controllerId.getAsInt()).silent(unknown, Set.of(), "some offsets are not known");
+    }
+
+    private CompletionStage<List<PartitionReport>> reportsOn(List<PartitionName> names) {
         ClusterImage now = image.get();
         Map<Integer, List<PartitionName>> byBroker = new HashMap<>();
         for (PartitionName name : names) {
@@ -167,9 +212,15 @@ public final class ClusterView {
         });
     }
 
-    /** The same for an open page, which may get what another page has asked for at most {@code maxAgeMs} ago. */
-    public CompletionStage<List<PartitionReport>> partitions(List<PartitionName> names, long maxAgeMs) {
-        return reports.get(image.get(), names, maxAgeMs);
+    /** Reports on some partitions. */
+    public record Partitions(List<PartitionReport> partitions) {}
+
+    /** In their order, for an open page, which may get what another page has asked for at most {@code maxAgeMs} ago. */
+    public CompletionStage<Covered<Partitions>> partitions(List<PartitionName> names, long maxAgeMs) {
+        long oldestMs = wallClockMs.getAsLong() - maxAgeMs;
+        return reports.get(image.get(), names, maxAgeMs)
+                .thenApply(found ->
+                        new Covered<>(new Partitions(found), gapsOf(found).at(oldestMs)));
     }
 
     private PartitionReport report(ClusterImage now, PartitionName name, Map<Integer, ReplicaAnswer> replicas) {
@@ -193,7 +244,8 @@ public final class ClusterView {
      *     one
      * @param broker of that one only; -1 for all
      */
-    public CompletionStage<EventsReport> events(EventFilter filter, @Nullable EventCursor cursor, int broker) {
+    public CompletionStage<Covered<EventsReport>> events(EventFilter filter, @Nullable EventCursor cursor, int broker) {
+        long askedMs = wallClockMs.getAsLong();
         ClusterImage now = image.get();
         boolean forward = cursor != null || filter.sinceWallMs() > 0;
         EventCursor from = cursor == null ? EventCursor.START : cursor;
@@ -210,53 +262,67 @@ public final class ClusterView {
                     pages.put(id, answer.events());
                 }
             });
-            return EventMerge.merge(pages, from, filter.limit(), forward);
+            EventsReport report = EventMerge.merge(pages, from, filter.limit(), forward);
+            Gaps gaps = new Gaps()
+                    .silent(requests.keySet(), pages.keySet(), "events may be missing")
+                    .when(report.more(), forward ? "Later events follow." : "Older events are not listed.");
+            return new Covered<>(report, gaps.at(askedMs));
         });
     }
+
+    /** By partition and broker. */
+    public record Changes(List<IsrChange> changes) {}
 
     /**
      * Which replicas left the ISR, how often and for how long; what the leader says counts more than what others have
      * seen.
      */
-    public CompletionStage<List<IsrChange>> isrChanges(IsrFilter filter) {
-        return askAll(InspectionRequest.isrChanges(filter)).thenApply(IsrChangeMerge::merge);
+    public CompletionStage<Covered<Changes>> isrChanges(IsrFilter filter) {
+        long askedMs = wallClockMs.getAsLong();
+        return askAll(InspectionRequest.isrChanges(filter))
+                .thenApply(answers -> new Covered<>(
+                        new Changes(IsrChangeMerge.merge(answers)),
+                        silent(answers.keySet(), "changes or their reasons may be missing")
+                                .at(askedMs)));
     }
 
-    /** All groups and how far they lag. */
-    public CompletionStage<GroupsReport> groups() {
-        return groups.get(this::askForGroups);
+    private Gaps silent(Set<Integer> answered, String effect) {
+        return new Gaps()
+                .silent(image.get().brokers().stream().map(BrokerView::id).toList(), answered, effect);
     }
 
-    private CompletionStage<GroupsReport> askForGroups() {
-        return askAll(InspectionRequest.coordinatedGroups()).thenCompose(answers -> {
-            Map<Integer, List<CoordinatedGroup>> byCoordinator = new TreeMap<>();
-            answers.forEach((broker, answer) -> byCoordinator.put(broker, answer.groups()));
-            boolean isComplete = hasAllCoordinators(answers);
-            return ranges(GroupMerge.partitions(byCoordinator))
-                    .thenApply(ranges -> GroupMerge.merge(byCoordinator, ranges, isComplete));
-        });
+    /** The selected groups and how far they lag. */
+    public CompletionStage<Covered<GroupsReport>> groups(Selection selection) {
+        return groups.get(this::askForGroups).thenApply(all -> GroupMerge.select(all, selection));
     }
 
-    private boolean hasAllCoordinators(Map<Integer, InspectionResponse> answers) {
+    private CompletionStage<Covered<GroupsReport>> askForGroups() {
+        long askedMs = wallClockMs.getAsLong();
         ClusterImage now = image.get();
-        TopicView offsets = now.topic(Topic.GROUP_METADATA_TOPIC_NAME);
-        if (offsets == null) {
-            return now.offset() >= 0;
+        Map<Integer, CompletionStage<GroupPages.@Nullable Read>> asked = new HashMap<>();
+        Set<Integer> brokers = allBrokers(now);
+        for (int id : brokers) {
+            asked.put(
+                    id,
+                    new GroupPages(request -> ask(now, id, request), brokers.size(), merging)
+                            .read()
+                            .thenApply(read -> read));
         }
-        return offsets.partitions().stream()
-                .map(each -> answers.get(each.leader()))
-                .allMatch(answer -> answer != null
-                        && (answer.groupFacts() == null || answer.groupFacts().ready()));
+        return BrokerAnswers.all(asked, merging)
+                .thenCompose(byCoordinator -> ranges(GroupMerge.topics(byCoordinator))
+                        .thenApply(ranges -> GroupMerge.merge(byCoordinator, ranges, image.get(), askedMs)));
     }
 
-    private CompletionStage<Map<PartitionName, LogRange>> ranges(Set<PartitionName> names) {
+    private CompletionStage<Map<PartitionName, LogRange>> ranges(Set<String> topics) {
         ClusterImage now = image.get();
         Map<Integer, List<Position>> byLeader = new HashMap<>();
-        for (PartitionName name : names) {
-            PartitionView partition = now.partition(name.topic(), name.partition());
-            if (partition != null && partition.leader() != PartitionView.NO_LEADER) {
-                byLeader.computeIfAbsent(partition.leader(), id -> new ArrayList<>())
-                        .add(Position.atEnd(name));
+        for (String name : topics) {
+            TopicView topic = now.topic(name);
+            for (PartitionView partition : topic == null ? List.<PartitionView>of() : topic.partitions()) {
+                List<Position> positions = byLeader.computeIfAbsent(partition.leader(), id -> new ArrayList<>());
+                if (positions.size() < InspectionRequest.MOST_POSITIONS) {
+                    positions.add(Position.atEnd(new PartitionName(name, partition.index())));
+                }
             }
         }
         Map<Integer, InspectionRequest> requests = new HashMap<>();
@@ -272,8 +338,24 @@ public final class ClusterView {
         });
     }
 
-    /** The sizes and rates of topics, and the free space of brokers. */
-    public CompletionStage<UsageReport> usage() {
+    /** The sizes and rates of the topics that {@link #cluster} lists, and the free space of brokers. */
+    public CompletionStage<Covered<UsageReport>> usage(Selection selection) {
+        return allUsage().thenCombine(summary(), (all, summary) -> {
+            Map<String, TopicUsage> used = TopicLists.byName(all.body());
+            List<TopicState> selected = TopicLists.select(summary.report().topics(), used, selection);
+            ClusterReport listed = summary.report().listing(selected);
+            List<TopicUsage> topics = listed.topics().stream()
+                    .flatMap(topic -> Stream.ofNullable(used.get(topic.name())))
+                    .toList();
+            Gaps gaps = new Gaps().and(all.coverage()).cut(listed.topics().size(), selected.size(), "topics");
+            return new Covered<>(
+                    new UsageReport(all.body().complete(), all.body().brokers(), listed.more(), topics),
+                    gaps.at(all.coverage().wallMs()));
+        });
+    }
+
+    private CompletionStage<Covered<UsageReport>> allUsage() {
+        long askedMs = wallClockMs.getAsLong();
         return usage.get(() -> askAll(InspectionRequest.NOTHING.with(new NodeQuery(false, true, List.of())))
                 .thenApplyAsync(
                         answers -> {
@@ -283,21 +365,38 @@ public final class ClusterView {
                                     facts.put(broker, answer.node());
                                 }
                             });
-                            boolean isComplete =
-                                    image.get().brokers().stream().allMatch(broker -> facts.containsKey(broker.id()));
-                            return meter.report(facts, isComplete, wallClockMs.getAsLong());
+                            Gaps gaps = silent(facts.keySet(), "sizes and rates may be too low")
+                                    .when(
+                                            facts.values().stream().anyMatch(NodeFacts::more),
+                                            "A broker has more topics than it measures.");
+                            return new Covered<>(
+                                    meter.report(facts, image.get(), wallClockMs.getAsLong()), gaps.at(askedMs));
                         },
                         merging));
     }
 
-    /** All open transactions that a coordinator knows. */
-    public CompletionStage<TransactionsReport> transactions() {
-        return transactions.get(
-                () -> askAll(InspectionRequest.openTransactions()).thenApply(TransactionMerge::merge));
+    /** The oldest open transactions that coordinators know. */
+    public CompletionStage<Covered<TransactionsReport>> transactions() {
+        long askedMs = wallClockMs.getAsLong();
+        return transactions.get(() -> askAll(InspectionRequest.openTransactions())
+                .thenApply(answers -> {
+                    TransactionsReport report = TransactionMerge.merge(answers);
+                    Gaps gaps = new Gaps()
+                            .coordinators(
+                                    image.get(),
+                                    Topic.TRANSACTION_STATE_TOPIC_NAME,
+                                    Gaps.ready(answers),
+                                    "transactions")
+                            .when(
+                                    report.more(),
+                                    "Only the oldest " + report.transactions().size() + " transactions are listed.");
+                    return new Covered<>(report, gaps.at(askedMs));
+                }));
     }
 
-    /** What makes records less safe than they could be. */
-    public CompletionStage<List<LintFinding>> lint() {
+    /** What makes records less safe than they could be: at most {@code limit} findings whose topics match. */
+    public CompletionStage<Covered<LintReport>> lint(Selection selection, int limit) {
+        long askedMs = wallClockMs.getAsLong();
         return askAll(InspectionRequest.weakAcks()).thenApply(answers -> {
             Map<String, TopicAcks> acks = new TreeMap<>();
             answers.values()
@@ -307,7 +406,17 @@ public final class ClusterView {
             answers.forEach((broker, answer) ->
                     answer.notLoaded().forEach(sentence -> findings.add(LintFinding.notLoaded(broker, sentence))));
             findings.addAll(new DurabilityLint(image.get(), settings, acks, wallClockMs.getAsLong()).findings());
-            return findings;
+            List<LintFinding> matching = findings.stream()
+                    .filter(each -> selection.matches(Objects.requireNonNullElse(each.topic(), "")))
+                    .toList();
+            List<LintFinding> listed = matching.stream().limit(limit).toList();
+            int warnings = (int) findings.stream()
+                    .filter(each -> each.severity().equals("warning"))
+                    .count();
+            Gaps gaps = silent(answers.keySet(), "some producers and codecs are not checked")
+                    .metadata(controllerId.getAsInt())
+                    .cut(listed.size(), matching.size(), "findings");
+            return new Covered<>(new LintReport(warnings, listed.size() < matching.size(), listed), gaps.at(askedMs));
         });
     }
 
@@ -333,14 +442,21 @@ public final class ClusterView {
     private CompletionStage<Map<Integer, InspectionResponse>> ask(
             ClusterImage now, Map<Integer, InspectionRequest> requests) {
         Map<Integer, CompletionStage<@Nullable InspectionResponse>> asked = new HashMap<>();
-        requests.forEach((id, request) -> {
-            BrokerView broker = now.broker(id);
-            if (id == self.nodeId()) {
-                asked.put(id, self.answer(request).thenApply(answer -> answer));
-            } else if (broker != null && isAsked(broker)) {
-                asked.put(id, peers.ask(broker, request));
-            }
-        });
+        requests.forEach((id, request) -> asked.put(id, ask(now, id, request)));
         return BrokerAnswers.all(asked, merging);
+    }
+
+    private CompletionStage<@Nullable InspectionResponse> ask(ClusterImage now, int id, InspectionRequest request) {
+        if (id == self.nodeId()) {
+            CompletableFuture<@Nullable InspectionResponse> own =
+                    self.answer(request).toCompletableFuture().thenApply(answer -> answer);
+            return own.completeOnTimeout(null, OWN_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+        }
+        BrokerView broker = now.broker(id);
+        if (broker == null || !isAsked(broker)) {
+            return CompletableFuture.completedFuture(null);
+        }
+        // One that has just sent a page of groups is alive, and one late page would cost all that follow it.
+        return request.groupsAfter() == null ? peers.ask(broker, request) : peers.askPatiently(broker, request);
     }
 }

@@ -7,11 +7,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Groups of all coordinators that answered.
  *
- * @param more whether there are more groups or partitions, or may be: a coordinator answers with a limited number
+ * @param more whether more groups were selected than are listed, or a coordinator has more than are read
  * @param complete false if a coordinator is missing, silent, or still loading its groups
- * @param groups by id
+ * @param total how many groups are known, whichever are selected
+ * @param groups in the order of the {@link Selection}
  */
-public record GroupsReport(boolean more, boolean complete, List<GroupState> groups) {
+public record GroupsReport(boolean more, boolean complete, int total, List<GroupState> groups) {
     /**
      * One group.
      *
@@ -21,6 +22,7 @@ public record GroupsReport(boolean more, boolean complete, List<GroupState> grou
      * @param members how many, -1 if that is not known
      * @param coordinator the broker that coordinates it
      * @param lag of all partitions whose lag is known; never negative
+     * @param uncommitted partitions of its topics that may have records, and in which it has not committed
      * @param partitions by topic and index
      * @param assigned its members with their partitions; none if there are too many to list
      */
@@ -31,6 +33,7 @@ public record GroupsReport(boolean more, boolean complete, List<GroupState> grou
             int members,
             int coordinator,
             long lag,
+            int uncommitted,
             List<GroupLag> partitions,
             List<AssignedMember> assigned) {}
 

@@ -29,11 +29,13 @@ final class HistoryMerge {
     private final Map<Integer, ReceivedHistory> brokers;
     private final List<Point> points = new ArrayList<>();
     private final List<Event> events = new ArrayList<>();
+    private final ControllerMarks controllers;
     private List<Integer> ranBefore = List.of();
 
     private HistoryMerge(HistoryQuery query, Map<Integer, ReceivedHistory> brokers) {
         this.query = query;
         this.brokers = brokers;
+        this.controllers = new ControllerMarks(brokers.values());
     }
 
     /** @param registered all brokers, also those without an answer */
@@ -49,7 +51,12 @@ final class HistoryMerge {
                 merge.points.isEmpty() ? askedWallMs : merge.points.get(0).wallMs();
         merge.events.removeIf(each -> each.wallMs() < startMs);
         merge.events.sort(Comparator.comparingLong(Event::wallMs));
-        return new HistoryReport(History.STEP_MS, query.topicId(), merge.points, merge.events, merge.gaps(registered));
+        return new HistoryReport(
+                History.STEP_MS,
+                query.topicId(),
+                merge.points,
+                merge.events,
+                Coverage.of(askedWallMs, merge.gaps(registered)));
     }
 
     private void addPoint(long wallMs) {
@@ -60,6 +67,7 @@ final class HistoryMerge {
                 samples.put(id, sample);
             }
         });
+        controllers.onStep(wallMs);
         Map<String, Number> values = new TreeMap<>();
         Set<Integer> missing = new TreeSet<>();
         if (!samples.isEmpty()) {
@@ -151,8 +159,7 @@ final class HistoryMerge {
                             mark.lastOffset())));
         }
         all.sort(Comparator.comparingLong(Mark::atMs));
-        events.addAll(new ControllerMarks(brokers.values())
-                .events()); // first, so that an election precedes other marks of the same time
+        events.addAll(controllers.events()); // first, so that an election precedes other marks of the same time
         List<Mark> distinct = new ArrayList<>();
         for (Mark mark : all) {
             if (distinct.stream().noneMatch(known -> isSame(known, mark))) {

@@ -9,10 +9,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param topicId null unless it is about a topic
  * @param points one for each step, from the first one that a broker remembers
- * @param gaps a sentence for each thing that it lacks
  */
 public record HistoryReport(
-        long stepMs, @Nullable String topicId, List<Point> points, List<Event> marks, List<String> gaps) {
+        long stepMs, @Nullable String topicId, List<Point> points, List<Event> marks, Coverage coverage) {
     /**
      * One step.
      *

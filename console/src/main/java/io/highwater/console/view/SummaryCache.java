@@ -1,6 +1,7 @@
 package io.highwater.console.view;
 
 import io.highwater.controlplane.ClusterImage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -25,21 +26,24 @@ final class SummaryCache {
             long atNanos,
             long costNanos) {}
 
+    /** @param ageMs 0 unless the cluster has changed since the report was made */
+    record Aged(ClusterReport report, long ageMs) {}
+
     // Identity: an image is one object from its publication to the next one's.
     @SuppressWarnings("ReferenceEquality")
-    synchronized ClusterReport get(
+    synchronized Aged get(
             ClusterImage image, int controller, ClusterSummary.Late late, Supplier<ClusterReport> making) {
         Made made = last;
         long startNanos = System.nanoTime();
         if (made != null) {
             boolean same = made.image == image && made.controller == controller && made.late.equals(late);
             if (same || startNanos - made.atNanos < Math.min(made.costNanos * SHARE, MOST_STALE_NANOS)) {
-                return made.report;
+                return new Aged(made.report, same ? 0 : TimeUnit.NANOSECONDS.toMillis(startNanos - made.atNanos));
             }
         }
         ClusterReport report = making.get();
         long endNanos = System.nanoTime();
         last = new Made(image, controller, late, report, endNanos, endNanos - startNanos);
-        return report;
+        return new Aged(report, 0);
     }
 }

@@ -25,7 +25,8 @@ final class TransactionMerge {
         all.sort(Comparator.comparingLong(ListedTransaction::ageMs)
                 .reversed()
                 .thenComparing(ListedTransaction::transactionalId));
-        return new TransactionsReport(more, all);
+        // Beyond the limit of one coordinator, the list would lack transactions that are older than its last ones.
+        return new TransactionsReport(more, more ? List.copyOf(all.subList(0, CoordinatedTransactions.MOST)) : all);
     }
 
     private static ListedTransaction listed(int coordinator, CoordinatedTransaction transaction) {

@@ -4,9 +4,14 @@ import io.highwater.broker.inspection.BrokerCondition;
 import io.highwater.broker.inspection.Condition;
 import io.highwater.broker.inspection.NodeFacts;
 import io.highwater.broker.inspection.NodeHealth;
+import io.highwater.controlplane.ClusterImage;
+import io.highwater.controlplane.PartitionView;
+import io.highwater.controlplane.TopicView;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -24,13 +29,15 @@ final class UsageMeter {
     private @Nullable Sample older;
     private @Nullable Sample newer;
 
-    UsageReport report(Map<Integer, NodeFacts> brokers, boolean isComplete, long nowMs) {
+    /** With all topics that a broker has named. */
+    UsageReport report(Map<Integer, NodeFacts> brokers, ClusterImage image, long nowMs) {
         if (newer == null || nowMs - newer.atMs >= MIN_WINDOW_MS || nowMs < newer.atMs) {
             older = newer;
             newer = new Sample(nowMs, brokers);
         }
         Sample before = older != null && nowMs > older.atMs && nowMs - older.atMs <= MAX_WINDOW_MS ? older : null;
         Map<String, UsageReport.TopicUsage> topics = new TreeMap<>();
+        Map<String, Set<Integer>> countedBy = new HashMap<>();
         brokers.forEach((id, facts) -> {
             NodeFacts then = before == null ? null : before.brokers.get(id);
             Map<String, NodeFacts.TopicUsage> counted = new HashMap<>();
@@ -40,20 +47,38 @@ final class UsageMeter {
             for (NodeFacts.TopicUsage each : facts.topics()) {
                 UsageReport.Rates rates =
                         before == null ? null : rates(counted.get(each.topic()), each, nowMs - before.atMs);
+                countedBy.computeIfAbsent(each.topic(), name -> new HashSet<>()).add(id);
                 topics.merge(
                         each.topic(),
                         new UsageReport.TopicUsage(
-                                each.topic(), each.leaderRecords(), each.leaderBytes(), each.bytes(), rates),
+                                each.topic(), each.leaderRecords(), each.leaderBytes(), each.bytes(), rates, 0),
                         UsageMeter::sum);
             }
         });
         return new UsageReport(
-                isComplete && brokers.values().stream().noneMatch(NodeFacts::more),
+                image.brokers().stream().allMatch(broker -> brokers.containsKey(broker.id()))
+                        && brokers.values().stream().noneMatch(NodeFacts::more),
                 brokers.entrySet().stream()
                         .map(each -> new UsageReport.BrokerSpace(
                                 each.getKey(), each.getValue().directories(), trouble(each.getValue())))
                         .toList(),
-                topics.values().stream().limit(ClusterReport.MOST_TOPICS).toList());
+                false,
+                topics.values().stream()
+                        .map(sums -> withUnknown(
+                                sums, image.topic(sums.name()), countedBy.getOrDefault(sums.name(), Set.of())))
+                        .toList());
+    }
+
+    private static UsageReport.TopicUsage withUnknown(
+            UsageReport.TopicUsage sums, @Nullable TopicView topic, Set<Integer> countedBy) {
+        List<PartitionView> partitions = topic == null ? List.of() : topic.partitions();
+        int unknown = (int) partitions.stream()
+                .filter(each -> !countedBy.contains(each.leader()))
+                .count();
+        return unknown == partitions.size()
+                ? new UsageReport.TopicUsage(sums.name(), -1, -1, sums.replicatedBytes(), null, unknown)
+                : new UsageReport.TopicUsage(
+                        sums.name(), sums.records(), sums.bytes(), sums.replicatedBytes(), sums.rates(), unknown);
     }
 
     private static @Nullable String trouble(NodeFacts facts) {
@@ -95,6 +120,7 @@ final class UsageMeter {
                 a == null || b == null
                         ? null
                         : new UsageReport.Rates(
-                                a.recordsIn() + b.recordsIn(), a.bytesIn() + b.bytesIn(), a.bytesOut() + b.bytesOut()));
+                                a.recordsIn() + b.recordsIn(), a.bytesIn() + b.bytesIn(), a.bytesOut() + b.bytesOut()),
+                0);
     }
 }

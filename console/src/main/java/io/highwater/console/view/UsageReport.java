@@ -9,9 +9,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param complete false if a broker has not answered, or has more topics than it lists
  * @param brokers those that have answered, by id
- * @param topics by name
+ * @param more whether more topics were selected than are listed
+ * @param topics in the order of the {@link Selection}
  */
-public record UsageReport(boolean complete, List<BrokerSpace> brokers, List<TopicUsage> topics) {
+public record UsageReport(boolean complete, List<BrokerSpace> brokers, boolean more, List<TopicUsage> topics) {
     /**
      * The log directories of one broker.
      *
@@ -23,19 +24,21 @@ public record UsageReport(boolean complete, List<BrokerSpace> brokers, List<Topi
             @Nullable String trouble) {}
 
     /**
-     * One topic.
+     * One topic. Its records and bytes are -1 if none of its leaders has answered.
      *
      * @param records its committed offsets, also of markers and compacted records
      * @param bytes on the disks of its leaders
      * @param replicatedBytes on the disks of all its replicas
      * @param rates null until there are two answers to compare
+     * @param unknownPartitions how many are not in its records, bytes and rates, because no leader has answered
      */
     public record TopicUsage(
             String name,
             long records,
             long bytes,
             long replicatedBytes,
-            @Nullable Rates rates) {}
+            @Nullable Rates rates,
+            int unknownPartitions) {}
 
     /** For each second, since an earlier answer. */
     public record Rates(double recordsIn, double bytesIn, double bytesOut) {}

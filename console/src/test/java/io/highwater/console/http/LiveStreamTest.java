@@ -13,6 +13,7 @@ import io.highwater.broker.observe.status.BrokerStatus;
 import io.highwater.console.TestImages;
 import io.highwater.console.view.ClusterView;
 import io.highwater.console.view.EventCursor;
+import io.highwater.console.view.Selection;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.ImageBuilder;
 import io.vertx.core.json.JsonObject;
@@ -56,7 +57,9 @@ class LiveStreamTest {
                 NEWEST,
                 false,
                 false,
-                5));
+                5,
+                null,
+                Selection.ALL));
 
         stream.tick();
         assertThat(page.sent).hasSize(1);
@@ -75,8 +78,8 @@ class LiveStreamTest {
 
     @Test
     void whatCouldNotBeAskedIsAskedAgain() {
-        LiveStream stream =
-                stream(new LiveStream.Wanted(List.of(new PartitionName("orders", 0)), false, NEWEST, false, false, 5));
+        LiveStream stream = stream(new LiveStream.Wanted(
+                List.of(new PartitionName("orders", 0)), false, NEWEST, false, false, 5, null, Selection.ALL));
         imageFails = true;
         assertThatThrownBy(stream::tick).hasMessage("no image");
 
@@ -120,6 +123,32 @@ class LiveStreamTest {
     }
 
     @Test
+    void eventsAreFilteredBeforeTheyAreCut() {
+        journal.add(Kind.OFFLINE, new TopicPartition("orders", 0), 1, "the outage");
+        for (int i = 0; i < 300; i++) {
+            happens("later");
+        }
+
+        stream(new LiveStream.Wanted(List.of(), true, NEWEST, false, false, 5, "REPAIRED,OFFLINE", Selection.ALL))
+                .tick();
+
+        assertThat(page.last())
+                .contains("the outage", "\"coverage\":{\"complete\":true")
+                .doesNotContain("later");
+    }
+
+    @Test
+    void aBrokerThatFallsSilentIsNews() {
+        LiveStream stream = stream(events(NEWEST));
+        stream.tick();
+
+        image = new ImageBuilder().broker(TestImages.brokerWithHttp(2)).build();
+        pass(stream, 400);
+
+        assertThat(page.last()).contains("No answer came from broker 2");
+    }
+
+    @Test
     void eventsSinceAMomentBeginWithTheOldest() {
         happens("first");
         clockMs = 9;
@@ -134,8 +163,8 @@ class LiveStreamTest {
 
     @Test
     void aReaderThatTakesNothingIsToldNothingUntilItReadsAgain() {
-        LiveStream stream =
-                stream(new LiveStream.Wanted(List.of(new PartitionName("orders", 0)), false, NEWEST, false, false, 5));
+        LiveStream stream = stream(new LiveStream.Wanted(
+                List.of(new PartitionName("orders", 0)), false, NEWEST, false, false, 5, null, Selection.ALL));
         stream.tick();
         page.busy = true;
 
@@ -152,7 +181,7 @@ class LiveStreamTest {
         LiveStream stream = stream(events(NEWEST));
         stream.tick();
 
-        pass(stream, 10_001);
+        pass(stream, 1_001);
 
         assertThat(page.sent).as("where to go on, even if nothing has happened").hasSize(1);
         assertThat(page.signsOfLife).isEqualTo(1);
@@ -163,7 +192,7 @@ class LiveStreamTest {
     }
 
     private static LiveStream.Wanted events(Since since) {
-        return new LiveStream.Wanted(List.of(), true, since, false, false, 5);
+        return new LiveStream.Wanted(List.of(), true, since, false, false, 5, null, Selection.ALL);
     }
 
     private LiveStream stream(LiveStream.Wanted wanted) {

@@ -3,15 +3,18 @@ package io.highwater.console.view;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.broker.config.TopicSettings;
+import io.highwater.broker.inspection.EventFilter;
 import io.highwater.broker.inspection.InspectionRequest;
 import io.highwater.broker.inspection.InspectionResponse;
 import io.highwater.broker.inspection.InspectionResponse.ReplicaAnswer;
+import io.highwater.broker.inspection.IsrFilter;
 import io.highwater.broker.inspection.LeaderState;
 import io.highwater.broker.inspection.PartitionName;
 import io.highwater.broker.inspection.ReplicaState;
 import io.highwater.broker.inspection.ReplicaState.LogSize;
 import io.highwater.broker.inspection.journal.IsrHistory;
 import io.highwater.broker.inspection.journal.Journal;
+import io.highwater.broker.observe.http.Json;
 import io.highwater.broker.observe.status.BrokerStatus;
 import io.highwater.console.TestImages;
 import io.highwater.controlplane.BrokerView;
@@ -23,6 +26,7 @@ import io.highwater.replication.FollowerView;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -73,7 +77,11 @@ class ClusterViewTest {
     void theControllerSaysWhoRunsAndOnlyWithoutOneDoesSilenceCount() {
         silent.add(3);
 
-        assertThat(view.cluster().toCompletableFuture().join().brokers())
+        assertThat(view.cluster(Selection.ALL)
+                        .toCompletableFuture()
+                        .join()
+                        .body()
+                        .brokers())
                 .extracting(broker -> broker.state() + " " + broker.late())
                 .containsExactly("RUNNING false", "RUNNING false", "RUNNING true");
         assertThat(new ClusterSummary(image, new TopicSettings(name -> null))
@@ -148,10 +156,83 @@ class ClusterViewTest {
                 .broker(TestImages.brokerWithHttp(3))
                 .build();
 
-        assertThat(viewOf(brokers).lint().toCompletableFuture().join())
+        assertThat(viewOf(brokers)
+                        .lint(Selection.ALL, 9)
+                        .toCompletableFuture()
+                        .join()
+                        .body()
+                        .findings())
                 .filteredOn(finding -> finding.rule().equals("not-loaded"))
                 .extracting(finding -> finding.text())
                 .containsExactly("node 3: no zstd");
+    }
+
+    @Test
+    void topicsAndFindingsAreCountedFilteredAndSortedBeforeTheyAreCut() {
+        ImageBuilder many =
+                new ImageBuilder().broker(TestImages.brokerWithHttp(2)).broker(TestImages.brokerWithHttp(3));
+        for (int i = 0; i < 10_000; i++) {
+            many.topic(TestImages.topic("A" + i, 1, 2));
+        }
+        ClusterView large = viewOf(many.topic(TestImages.topic("orders", 7, 2)).build());
+
+        Covered<ClusterReport> all =
+                large.cluster(Selection.ALL).toCompletableFuture().join();
+        assertThat(all.body().totals().partitions()).isEqualTo(10_007);
+        assertThat(all.body().topics().get(1_999).name()).isEqualTo("A1999");
+        assertThat(all.coverage().gaps()).containsExactly("Only 2,000 of 10,001 topics are listed.");
+        for (Selection each : List.of(
+                new Selection("RDER", null, null, null),
+                new Selection("", "-partitions", null, null),
+                new Selection("", "-name", null, null),
+                new Selection("", null, "orders", null))) {
+            assertThat(large.cluster(each)
+                            .toCompletableFuture()
+                            .join()
+                            .body()
+                            .topics()
+                            .get(0)
+                            .name())
+                    .isEqualTo("orders");
+        }
+        assertThat(large.lint(Selection.ALL, 1_000)
+                        .toCompletableFuture()
+                        .join()
+                        .coverage()
+                        .gaps())
+                .containsExactly("Only 1,000 of 10,002 findings are listed.");
+        LintReport found = large.lint(new Selection("orders", null, null, null), 1_000)
+                .toCompletableFuture()
+                .join()
+                .body();
+        assertThat(found.warnings()).isEqualTo(10_002);
+        assertThat(found.findings()).extracting(each -> each.topic()).containsExactly("orders");
+    }
+
+    @Test
+    void eachAnswerThatNeedsASilentBrokerNamesIt() {
+        silent.add(3);
+        ClusterView asking = viewOf(new ImageBuilder()
+                .broker(TestImages.brokerWithHttp(3))
+                .topic(TestImages.topic("orders", 1, 3))
+                .topic(TestImages.topic("__consumer_offsets", 1, 3))
+                .topic(TestImages.topic("__transaction_state", 1, 3))
+                .build());
+
+        List<CompletionStage<? extends Covered<?>>> answers = List.of(
+                asking.partition(FIRST),
+                Objects.requireNonNull(asking.topic("orders", 0)),
+                asking.events(new EventFilter(null, null, -1, 0, 9), null, -1),
+                asking.isrChanges(new IsrFilter(null, -1)),
+                asking.groups(Selection.ALL),
+                asking.usage(Selection.ALL),
+                asking.transactions(),
+                asking.lint(Selection.ALL, 99));
+
+        assertThat(answers)
+                .allSatisfy(answer -> assertThat(
+                                Json.write(answer.toCompletableFuture().join()))
+                        .containsPattern("\"coverage\":\\{\"complete\":false,\"wallMs\":5,\"gaps\":\\[.*broker 3"));
     }
 
     private ClusterView viewOf(ClusterImage cluster) {
@@ -166,11 +247,15 @@ class ClusterViewTest {
     }
 
     private List<PartitionReport> shown(long maxAgeMs, PartitionName... names) {
-        return view.partitions(List.of(names), maxAgeMs).toCompletableFuture().join();
+        return view.partitions(List.of(names), maxAgeMs)
+                .toCompletableFuture()
+                .join()
+                .body()
+                .partitions();
     }
 
     private List<PartitionReport> partitions(PartitionName... names) {
-        return view.partitions(List.of(names)).toCompletableFuture().join();
+        return shown(0, names);
     }
 
     private CompletionStage<@Nullable InspectionResponse> ask(BrokerView broker, InspectionRequest request) {

@@ -63,7 +63,7 @@ class HistoryMergeTest {
 
         assertThat(report.points().subList(2, 5)).allMatch(each -> each.values().isEmpty());
         assertThat(report.points().get(5).values()).containsKey("recordsIn").doesNotContainKey("bytesOut");
-        assertThat(report.gaps()).containsExactly("No history came from broker 2.");
+        assertThat(report.coverage().gaps()).containsExactly("No history came from broker 2.");
     }
 
     @Test
@@ -150,14 +150,39 @@ class HistoryMergeTest {
     }
 
     @Test
+    void aTimeWithoutAControllerIsMarkedAtBothEndsAlsoIfTheSameNodeReturns() {
+        List<Sample> samples = IntStream.range(0, 6)
+                .mapToObj(step -> new Sample(
+                        clock(1, step * History.STEP_MS),
+                        new Metadata(1, step == 2 || step == 3 ? -1 : 1, List.of(1, 2), null),
+                        null,
+                        null))
+                .toList();
+        for (boolean isNoted : List.of(true, false)) {
+            answer(
+                    1,
+                    samples,
+                    List.of(),
+                    List.of(),
+                    isNoted ? List.of(new Election(clock(1, 34_000), 1, 5, 1)) : List.of());
+
+            assertThat(merge(HistoryQuery.CLUSTER).marks())
+                    .containsExactly(
+                            new HistoryReport.Event(START_MS + 20_000, Mark.NO_CONTROLLER, -1),
+                            new HistoryReport.Event(START_MS + (isNoted ? 34_000 : 40_000), Mark.CONTROLLER, 1));
+        }
+    }
+
+    @Test
     void limitsAreNamed() {
         answer(1, samples(1, 1, 0), List.of(), List.of());
         answers.put(
                 2,
                 new ReceivedHistory(new BrokerHistory(0, List.of(), List.of(), List.of(), List.of(), true, true), 0));
 
-        assertThat(merge(GROUP).gaps().toString()).contains("first 500 groups", "last 500 events");
-        assertThat(merge(new HistoryQuery("id", null)).gaps().toString()).contains("500 busiest topics");
+        assertThat(merge(GROUP).coverage().gaps().toString()).contains("first 500 groups", "last 500 events");
+        assertThat(merge(new HistoryQuery("id", null)).coverage().gaps().toString())
+                .contains("500 busiest topics");
     }
 
     private void seesElection(int broker, long seenMs, boolean fences) {

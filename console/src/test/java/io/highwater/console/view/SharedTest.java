@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class SharedTest {
     private long nowNanos;
-    private final Shared<String> shared = new Shared<>(() -> nowNanos);
+    private final Shared<String> shared = new Shared<>(() -> nowNanos, String::length);
     private int asked;
 
     @Test
@@ -36,6 +36,17 @@ class SharedTest {
                 }))
                 .isInstanceOf(IllegalStateException.class);
 
+        assertThat(ask(CompletableFuture.completedFuture("new"))).isCompletedWithValue("new");
+    }
+
+    @Test
+    void aLargeAnswerIsKeptLongerButNotForMoreThanFiveSeconds() {
+        var unused = ask(CompletableFuture.completedFuture("x".repeat(1_000_000)));
+
+        nowNanos += 4_999_000_000L;
+        assertThat(ask(CompletableFuture.completedFuture("new")))
+                .isCompletedWithValueMatching(each -> each.length() > 3);
+        nowNanos += 1_000_000;
         assertThat(ask(CompletableFuture.completedFuture("new"))).isCompletedWithValue("new");
     }
 

@@ -4,21 +4,33 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.broker.inspection.NodeFacts;
 import io.highwater.broker.inspection.NodeHealth;
+import io.highwater.console.TestImages;
+import io.highwater.controlplane.ClusterImage;
+import io.highwater.controlplane.ImageBuilder;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class UsageMeterTest {
+    private static final ClusterImage IMAGE =
+            new ImageBuilder().topic(TestImages.topic("t", 2, 1, 2)).build();
+
     private final UsageMeter meter = new UsageMeter();
 
     @Test
     void ratesAndSizesAreSumsOverBrokers() {
         assertThat(rates(0, 100, 500)).isNull();
 
-        assertThat(meter.report(Map.of(1, facts(140), 2, facts(520)), true, 2_000)
+        assertThat(meter.report(Map.of(1, facts(140), 2, facts(520)), IMAGE, 2_000)
                         .topics())
-                .containsExactly(new UsageReport.TopicUsage("t", 14L, 6, 20, new UsageReport.Rates(30, 300, 600)));
+                .containsExactly(new UsageReport.TopicUsage("t", 14L, 6, 20, new UsageReport.Rates(30, 300, 600), 0));
+    }
+
+    @Test
+    void aTopicWhoseLeadersAreSilentHasNoSize() {
+        assertThat(meter.report(Map.of(2, facts(5)), IMAGE, 0).topics())
+                .containsExactly(new UsageReport.TopicUsage("t", -1, -1, 10, null, 2));
     }
 
     @Test
@@ -31,7 +43,7 @@ class UsageMeterTest {
     }
 
     private UsageReport.@Nullable Rates rates(long nowMs, long first, long second) {
-        return meter.report(Map.of(1, facts(first), 2, facts(second)), true, nowMs)
+        return meter.report(Map.of(1, facts(first), 2, facts(second)), IMAGE, nowMs)
                 .topics()
                 .get(0)
                 .rates();
@@ -42,7 +54,7 @@ class UsageMeterTest {
         var full = new NodeHealth("DISK_FULL", false, true, List.of(), List.of(), List.of());
         var apart = new NodeHealth("WELL", false, true, List.of(1), List.of(1), List.of());
 
-        assertThat(meter.report(Map.of(1, facts(0), 2, facts(0, full), 3, facts(0, apart)), true, 0)
+        assertThat(meter.report(Map.of(1, facts(0), 2, facts(0, full), 3, facts(0, apart)), IMAGE, 0)
                         .brokers())
                 .extracting(UsageReport.BrokerSpace::trouble)
                 .containsExactlyInAnyOrder(null, "a disk is full", "it cannot fetch from broker 1");

@@ -9,6 +9,7 @@ import io.highwater.coordination.runtime.StateTopic;
 import io.highwater.coordination.runtime.StateTopicSettings;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -442,7 +443,7 @@ public final class TransactionCoordination extends ShardCoordinator<TransactionS
     }
 
     /**
-     * The transactions coordinated here that are open, those that still end included; at most {@code most}. Fails if a
+     * The transactions coordinated here that are open, those that still end included; the oldest {@code most}. Fails if a
      * partition is still being loaded.
      */
     public CompletableFuture<List<DescribeTransactionsResponseData.TransactionState>> open(int most) {
@@ -453,14 +454,20 @@ public final class TransactionCoordination extends ShardCoordinator<TransactionS
                         "OpenTransactions",
                         (shard, committedOffset) -> shard.all(committedOffset).entrySet().stream()
                                 .filter(each -> each.getValue().status().isOpen())
+                                .sorted(Comparator.comparingLong(
+                                        each -> each.getValue().startedAtMs()))
                                 .limit(most)
                                 .map(each -> TransactionListing.describe(
                                         each.getKey(),
                                         each.getValue(),
                                         shard.markers().waiting(each.getKey())))
                                 .toList())
-                .thenApply(shards ->
-                        shards.stream().flatMap(List::stream).limit(most).toList());
+                .thenApply(shards -> shards.stream()
+                        .flatMap(List::stream)
+                        .sorted(Comparator.comparingLong(
+                                DescribeTransactionsResponseData.TransactionState::transactionStartTimeMs))
+                        .limit(most)
+                        .toList());
     }
 
     /**

@@ -76,7 +76,7 @@ class HttpCostIT {
             commitOffsetsOfManyGroups();
             writeLargeRecord();
             List<String> routes = routes();
-            assertThat(routes).contains("GET /metrics", "GET /api/groups", "POST /api/local", "GET /live/FILE");
+            assertThat(routes).contains("GET /metrics", "GET /api/transactions", "POST /api/local", "GET /live/FILE");
             long idleHeapBytes = memory.heapBytes();
             idleBytes = idleHeapBytes + memory.directBytes();
 
@@ -111,7 +111,7 @@ class HttpCostIT {
             if (user.equals(NOBODY) && !route.matches("GET /(healthz|readyz[?]verbose=|readyz/in-sync)")) {
                 assertThat(head.status()).as("%s", ask).isIn(403, 503);
             } else {
-                assertThat(head.status()).as("%s", ask).isIn(200, 400, 404, 413, 503);
+                assertThat(head.status()).as("%s", ask).isIn(200, 400, 404, 409, 413, 503);
             }
             if (head.status() == 200 && !ask.isLong()) {
                 served.add(ask);

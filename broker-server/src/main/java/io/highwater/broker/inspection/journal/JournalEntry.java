@@ -43,6 +43,8 @@ public record JournalEntry(
         ISR_UPDATED,
         /** The controller has refused a new ISR. */
         ISR_REFUSED,
+        /** The partition has lost its leader, and the controller has found no other. */
+        OFFLINE,
         /** As follower, it removed records that its leader does not have. */
         TRUNCATED,
         /** As follower, it deleted its whole log, because it does not overlap with the leader's. */

@@ -50,7 +50,7 @@ public record BrokerHistory(
     public record Lag(long atMs, long records) {}
 
     /**
-     * Another controller has become active.
+     * A controller has been elected. It may be the one that was active before.
      *
      * @param afterOffset of the metadata log; the broker has seen all later changes after the election
      */
@@ -68,6 +68,7 @@ public record BrokerHistory(
         public static final String UNFENCED = "UNFENCED";
         public static final String ELECTIONS = "ELECTIONS";
         public static final String CONTROLLER = "CONTROLLER";
+        public static final String NO_CONTROLLER = "NO_CONTROLLER";
         public static final String PAUSED = "PAUSED";
     }
 }

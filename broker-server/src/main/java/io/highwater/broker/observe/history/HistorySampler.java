@@ -44,7 +44,7 @@ public final class HistorySampler implements ImageListener {
 
     // Owned by the thread of the metadata loader.
     private long changedOffset = -1;
-    private int lastController = -1;
+    private int lastEpoch = -1;
 
     /** The first sample has the traffic from now on. */
     public HistorySampler(int nodeId, History history, Metrics metrics, TopicSettings settings) {
@@ -88,10 +88,10 @@ public final class HistorySampler implements ImageListener {
 
     @Override
     public void onController(int controller, int epoch) {
-        if (lastController >= 0 && controller != lastController) {
+        if (lastEpoch >= 0 && epoch != lastEpoch) {
             history.add(new Election(history.nowMs(), controller, epoch, changedOffset));
         }
-        lastController = controller;
+        lastEpoch = epoch;
     }
 
     /** Adds a sample. The controller is the active one, or -1. */

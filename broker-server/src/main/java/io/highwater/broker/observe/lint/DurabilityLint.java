@@ -9,18 +9,17 @@ import io.highwater.controlplane.TopicView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import org.apache.kafka.common.internals.Topic;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks for what makes records less safe than they could be. Pure; costs a look at each topic, not at each partition.
+ * Looks for what makes records less safe than they could be. Pure; costs a look at each partition.
  */
 public final class DurabilityLint {
-    /** More findings are not listed. */
-    static final int MOST_FINDINGS = 1_000;
-
     /** Acks that were seen longer ago are forgotten. */
     static final long ACKS_REMEMBERED_MS = 3_600_000;
 
@@ -60,16 +59,20 @@ public final class DurabilityLint {
         racks();
         for (String topic : new TreeSet<>(image.topicNames())) {
             TopicView view = image.topic(topic);
-            if (view != null && !view.partitions().isEmpty() && findings.size() < MOST_FINDINGS) {
-                topic(view, view.partitions().get(0));
+            if (view != null && !view.partitions().isEmpty()) {
+                topic(view);
             }
         }
-        return List.copyOf(findings.subList(0, Math.min(findings.size(), MOST_FINDINGS)));
+        return List.copyOf(findings);
     }
 
-    private void topic(TopicView topic, PartitionView first) {
+    private void topic(TopicView topic) {
         String name = topic.name();
-        int copies = first.replicas().size() - first.addingReplicas().size();
+        NavigableSet<Integer> counts = new TreeSet<>();
+        topic.partitions().forEach(partition -> counts.add(copiesOf(partition)));
+        int copies = counts.first();
+        // The minimum ISR means nothing to a partition with one copy.
+        int replicated = Objects.requireNonNullElse(counts.higher(1), 1);
         int minInSync = settings.minInsyncReplicas(image, name);
         boolean internal = Topic.isInternal(name);
         if (copies == 1 && brokers > 1) {
@@ -77,33 +80,34 @@ public final class DurabilityLint {
                     internal ? LintRule.INTERNAL_REPLICATION : LintRule.ONE_COPY,
                     WARNING,
                     name,
-                    "topic " + name + " has one copy: it is gone while its broker is down, and lost with its disk",
+                    "topic " + name + " has one copy" + where(topic, 1)
+                            + ": it is gone while its broker is down, and lost with its disk",
                     "kafka-reassign-partitions to brokers of your choice, three of them");
         } else if (internal && copies < Math.min(ENOUGH_COPIES, brokers)) {
             find(
                     LintRule.INTERNAL_REPLICATION,
                     WARNING,
                     name,
-                    "topic " + name + " has " + copies + " copies, and there are " + brokers
+                    "topic " + name + " has " + copies + " copies" + where(topic, copies) + ", and there are " + brokers
                             + " brokers: groups and transactions hang on it",
                     "kafka-reassign-partitions to three brokers, and set its replication factor for the next cluster");
         }
-        if (copies > 1 && minInSync <= 1) {
+        if (replicated > 1 && minInSync <= 1) {
             find(
                     LintRule.MIN_ISR_ONE,
                     WARNING,
                     name,
                     "topic " + name + " has min.insync.replicas=" + minInSync
                             + ": a write with acks=all may be acknowledged with one copy",
-                    alter(name, "min.insync.replicas=" + (copies > 2 ? 2 : copies)));
-        } else if (copies > 1 && minInSync >= copies) {
+                    alter(name, "min.insync.replicas=2"));
+        } else if (replicated > 1 && minInSync >= replicated) {
             find(
                     LintRule.MIN_ISR_ALL,
                     WARNING,
                     name,
-                    "topic " + name + " has min.insync.replicas=" + minInSync + " and " + copies
-                            + " copies: writes with acks=all are refused while one broker is down",
-                    copies > 2 ? alter(name, "min.insync.replicas=" + (copies - 1)) : "give it a third copy");
+                    "topic " + name + " has min.insync.replicas=" + minInSync + " and " + replicated + " copies"
+                            + where(topic, replicated) + ": writes with acks=all are refused while one broker is down",
+                    replicated > 2 ? alter(name, "min.insync.replicas=" + (replicated - 1)) : "give it a third copy");
         }
         if (settings.electsUncleanly(image, name)) {
             find(
@@ -116,6 +120,20 @@ public final class DurabilityLint {
                     alter(name, "unclean.leader.election.enable=false"));
         }
         acks(name);
+    }
+
+    /** Without the replicas that a move is adding. */
+    public static int copiesOf(PartitionView partition) {
+        return partition.replicas().size() - partition.addingReplicas().size();
+    }
+
+    /** Empty if all partitions have so many copies. */
+    private static String where(TopicView topic, int copies) {
+        int all = topic.partitions().size();
+        long some = topic.partitions().stream()
+                .filter(each -> copiesOf(each) == copies)
+                .count();
+        return some == all ? "" : " in " + some + " of its " + all + " partitions";
     }
 
     private void acks(String name) {

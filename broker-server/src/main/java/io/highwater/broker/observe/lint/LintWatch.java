@@ -29,6 +29,9 @@ public final class LintWatch implements SeriesSource {
     /** Between two looks. */
     public static final long PERIOD_MS = 60_000;
 
+    /** At one look. */
+    private static final int MOST_LOGGED = 1_000;
+
     private static final Logger LOG = LoggerFactory.getLogger(LintWatch.class);
     private static final String NAME = "highwater_durability_lint_findings";
 
@@ -50,11 +53,14 @@ public final class LintWatch implements SeriesSource {
     /** Looks once. */
     public void look() {
         Set<LintFinding> found = new LinkedHashSet<>(ours());
-        for (LintFinding finding : found) {
-            if (!known.contains(finding)) {
-                LOG.atLevel(isWarning(finding) ? Level.WARN : Level.INFO)
-                        .log("Durability: {}. To mend it: {}", finding.text(), finding.fix());
-            }
+        List<LintFinding> news =
+                found.stream().filter(each -> !known.contains(each)).toList();
+        for (LintFinding finding : news.subList(0, Math.min(news.size(), MOST_LOGGED))) {
+            LOG.atLevel(isWarning(finding) ? Level.WARN : Level.INFO)
+                    .log("Durability: {}. To mend it: {}", finding.text(), finding.fix());
+        }
+        if (news.size() > MOST_LOGGED) {
+            LOG.warn("Durability: {} more findings are at /api/lint", news.size() - MOST_LOGGED);
         }
         known = found;
     }

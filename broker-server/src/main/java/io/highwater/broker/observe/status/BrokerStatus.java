@@ -36,6 +36,7 @@ import io.highwater.coordination.txn.TransactionCoordination;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -189,18 +190,22 @@ public final class BrokerStatus {
                 List.of(),
                 List.of(),
                 request.acks() ? acks(here) : List.of(),
-                here == null && request.groups() ? GroupFactSource.NOT_READY : null,
+                here == null && (request.groups() || request.transactions()) ? GroupFactSource.NOT_READY : null,
                 request.acks() ? notLoaded() : List.of(),
                 List.of(),
                 null);
         if (here == null || !(request.groups() || request.transactions())) {
             return CompletableFuture.completedFuture(own);
         }
+        String after = request.groupsAfter();
         CompletionStage<CoordinatedGroups.Listing> groups = request.groups()
-                ? here.groups.matching(id -> true).exceptionally(failure -> CoordinatedGroups.Listing.NOT_READY)
+                ? here.groups
+                        .matching(id -> after == null || id.compareTo(after) > 0)
+                        .exceptionally(failure -> CoordinatedGroups.Listing.NOT_READY)
                 : CompletableFuture.completedFuture(CoordinatedGroups.Listing.NONE);
-        CompletionStage<List<CoordinatedTransaction>> transactions =
-                request.transactions() ? here.transactions.open() : CompletableFuture.completedFuture(List.of());
+        CompletionStage<Optional<List<CoordinatedTransaction>>> transactions = request.transactions()
+                ? here.transactions.open()
+                : CompletableFuture.completedFuture(Optional.of(List.of()));
         return groups.thenCombine(
                 transactions,
                 (allGroups, openTransactions) -> new InspectionResponse(
@@ -209,9 +214,9 @@ public final class BrokerStatus {
                         own.events(),
                         own.isrChanges(),
                         allGroups.groups(),
-                        openTransactions,
+                        openTransactions.orElse(List.of()),
                         own.acks(),
-                        allGroups.isReady() ? null : GroupFactSource.NOT_READY,
+                        allGroups.isReady() && openTransactions.isPresent() ? null : GroupFactSource.NOT_READY,
                         own.notLoaded(),
                         List.of(),
                         null));

@@ -5,6 +5,7 @@ import io.highwater.broker.inspection.PartitionName;
 import io.highwater.coordination.runtime.CoordinatorTime;
 import io.highwater.coordination.txn.TransactionCoordination;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData.TransactionState;
 
@@ -17,15 +18,16 @@ public record CoordinatedTransactions(TransactionCoordination coordinator) {
     /** More transactions are not shown. */
     public static final int MOST = 500;
 
-    /** At most {@link #MOST}; none while the coordinator is still being loaded. Never fails. */
-    CompletionStage<List<CoordinatedTransaction>> open() {
+    /** The oldest {@link #MOST}; empty while the coordinator is still being loaded. Never fails. */
+    CompletionStage<Optional<List<CoordinatedTransaction>>> open() {
         return coordinator
                 .open(MOST)
                 .thenApply(open -> {
                     long nowMs = CoordinatorTime.INSTANCE.milliseconds();
-                    return open.stream().map(each -> report(each, nowMs)).toList();
+                    return Optional.of(
+                            open.stream().map(each -> report(each, nowMs)).toList());
                 })
-                .exceptionally(failure -> List.of());
+                .exceptionally(failure -> Optional.empty());
     }
 
     private static CoordinatedTransaction report(TransactionState transaction, long nowMs) {

@@ -40,7 +40,7 @@ public final class NodeFactSource {
     /** So is a follower in the ISR that has not fetched for so long. */
     public static final long SILENT_FOLLOWER_MS = 5_000;
 
-    private static final int MAX_TOPICS = 2_000;
+    private static final int MAX_TOPICS = 20_000;
     private static final Duration SPACE_HOLDS = Duration.ofSeconds(2);
     private static final DiskSpace UNKNOWN = new DiskSpace(-1, -1);
 

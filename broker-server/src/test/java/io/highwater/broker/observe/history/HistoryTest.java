@@ -103,16 +103,19 @@ class HistoryTest {
     }
 
     @Test
-    void anotherControllerIsNotedAtOnceButNotTheOneThatWasActiveAtTheStart() {
+    void eachElectionIsNotedAtOnceButNotTheOneBeforeTheStart() {
         change(false);
         sampler.onController(2, 4);
-        sampler.onController(2, 5);
+        sampler.onController(2, 4);
         change(false);
+        sampler.onController(2, 5);
         sampler.onController(3, 7);
         long electedMs = history.nowMs();
         step();
 
-        assertThat(all().elections()).containsExactly(new Election(electedMs, 3, 7, image.offset()));
+        assertThat(all().elections())
+                .containsExactly(
+                        new Election(electedMs, 2, 5, image.offset()), new Election(electedMs, 3, 7, image.offset()));
     }
 
     @Test

@@ -7,8 +7,11 @@ import io.highwater.broker.api.TestCluster;
 import io.highwater.broker.config.TopicSettings;
 import io.highwater.broker.inspection.TopicAcks;
 import io.highwater.controlplane.ImageBuilder;
+import io.highwater.controlplane.TopicView;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.Test;
 
@@ -61,13 +64,24 @@ class DurabilityLintTest {
     }
 
     @Test
-    void thereIsABoundToWhatIsListed() {
+    void eachPartitionIsLookedAt() {
         brokers(3);
-        for (int i = 0; i < DurabilityLint.MOST_FINDINGS + 5; i++) {
-            topic("t" + i, Map.of(), 1);
-        }
+        Uuid id = new Uuid(7, 7);
+        List<List<Integer>> replicas = List.of(List.of(1, 2, 3), List.of(1), List.of(1, 2), List.of(3));
+        image.topic(new TopicView(
+                "t",
+                id,
+                IntStream.range(0, 4)
+                        .mapToObj(i -> TestCluster.partition(
+                                "t", id, i, replicas.get(i).get(0), replicas.get(i)))
+                        .toList()));
+        image.config(new ConfigResource(ConfigResource.Type.TOPIC, "t"), Map.of("min.insync.replicas", "2"));
 
-        assertThat(findings(Map.of())).hasSize(DurabilityLint.MOST_FINDINGS);
+        assertThat(findings(Map.of()))
+                .extracting(finding -> finding.text().replaceFirst(":.*", ""))
+                .containsExactly(
+                        "topic t has one copy in 2 of its 4 partitions",
+                        "topic t has min.insync.replicas=2 and 2 copies in 1 of its 4 partitions");
     }
 
     private void brokers(int count) {

@@ -95,7 +95,7 @@ class HistoryPageIT {
                     window.points = [{ wallMs: 0, values: { recordsIn: 9 }, missing: [] }];
                     const real = window.fetch;
                     window.fetch = async (url, options) => (url.includes('/api/history')
-                      ? Response.json({ topicId: null, points: window.points, marks: [], gaps: [] }) : real(url, options));
+                      ? Response.json({ topicId: null, points: window.points, marks: [], coverage: { gaps: [] } }) : real(url, options));
                     """);
             page.reload();
             Locator newest = page.locator("#cluster-history [data-series=recordsIn]");
@@ -133,7 +133,7 @@ class HistoryPageIT {
             page.addInitScript("""
                     const real = window.fetch;
                     window.fetch = async (url, options) => (url.includes('/api/history')
-                      ? Response.json({ topicId: null, points: JSON.parse(sessionStorage.points), marks: [], gaps: [] })
+                      ? Response.json({ topicId: null, points: JSON.parse(sessionStorage.points), marks: [], coverage: { gaps: [] } })
                       : real(url, options));
                     """);
             Map<String, String> shown = new HashMap<>();

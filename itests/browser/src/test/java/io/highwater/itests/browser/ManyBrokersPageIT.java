@@ -123,7 +123,7 @@ class ManyBrokersPageIT {
 
     private static LiveViewPage open(HighwaterTestCluster cluster, Browser browser, IntPredicate hasProblem) {
         LiveViewPage live = LiveViewPage.open(browser, cluster.broker(1), 1366, 768);
-        String usage = "{\"complete\":true,\"topics\":[],\"brokers\":"
+        String usage = "{\"coverage\":{\"gaps\":[]},\"topics\":[],\"brokers\":"
                 + array(BROKERS, id -> """
                     {"id":%d,"trouble":%s,"directories":[{"online":true,"freeBytes":4e11,"totalBytes":1e12}]}""".formatted(id, hasProblem.test(id) ? '"' + PROBLEM + '"' : "null"))
                 + "}";
@@ -141,7 +141,9 @@ class ManyBrokersPageIT {
             "http":null,"leaders":%4$d,"replicas":300,"drained":false}""".formatted(
                 id, fenced.test(id) ? "FENCED" : "RUNNING", layout.rack().apply(id), fenced.test(id) ? 0 : 100));
         page.evaluate("json => window.tell(json)", """
-            {"clusterId":"%s","brokerId":1,"controller":1001,"more":false,"topics":[],"brokers":%s}""".formatted(layout.name(), states));
+            {"clusterId":"%s","brokerId":1,"controller":1001,"coverage":{"gaps":[]},"topics":[],\
+            "totals":{"topics":0,"partitions":0,"underReplicated":0,"atMinIsr":0,"underMinIsr":0,"offline":0,\
+            "internalTopics":[]},"brokers":%s}""".formatted(layout.name(), states));
         long running = IntStream.rangeClosed(1, brokers).filter(fenced.negate()).count();
         assertThat(page.locator("#sum-brokers")).hasText(running + " of " + brokers);
         return running;

@@ -9,12 +9,16 @@ import com.microsoft.playwright.Page;
 import com.microsoft.playwright.assertions.LocatorAssertions;
 import io.highwater.testkit.HighwaterCluster;
 import io.highwater.testkit.HighwaterTestCluster;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -53,6 +57,15 @@ class OverviewPageIT {
             names.first().click();
             live.awaitMarks(live.card("topic-7", 0), 30, 30);
             assertThat(page.locator("[data-setting='retention.ms'] dd")).hasText("7200000 (2 h)");
+            try (Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()))) {
+                var longer = new AlterConfigOp(new ConfigEntry("retention.ms", "216000000"), AlterConfigOp.OpType.SET);
+                admin.incrementalAlterConfigs(
+                                Map.of(new ConfigResource(ConfigResource.Type.TOPIC, "topic-7"), List.of(longer)))
+                        .all()
+                        .get();
+            }
+            assertThat(page.locator("[data-setting='retention.ms'] dd")).hasText("216000000 (2 days 12 h)");
+            assertThat(page.locator("[data-setting='retention.ms'] dt")).containsText("default 604800000 (7 days)");
             assertThat(page.locator("#facts")).containsText("Topic \"topic-7\"");
             live.assertFitsBothScreens("topic");
             page.locator("#topic-groups tbody a").first().click();
@@ -87,7 +100,9 @@ class OverviewPageIT {
             answer(
                     page,
                     "/api/live",
-                    "event: cluster\ndata: {'controller':1,'brokers':[],'topics':[" + topics + "]}\n\n");
+                    "event: cluster\ndata: {'controller':1,'brokers':[],'coverage':{'gaps':[]},"
+                            + "'totals':{'topics':1000,'partitions':10000,'underReplicated':0,'atMinIsr':0,"
+                            + "'underMinIsr':2,'offline':0,'internalTopics':[]},'topics':[" + topics + "]}\n\n");
             answer(
                     page,
                     "/api/why",
@@ -112,7 +127,13 @@ class OverviewPageIT {
         page.addInitScript("""
             {
               const real = window.fetch;
-              window.fetch = async (url, options) => (url.includes('%s') ? new Response(`%s`) : real(url, options));
+              const body = (url) => new ReadableStream({ start(stream) {
+                stream.enqueue(new TextEncoder().encode(`%2$s`));
+                if (!url.includes('/api/live')) {
+                  stream.close();
+                }
+              } });
+              window.fetch = async (url, options) => (url.includes('%1$s') ? new Response(body(url)) : real(url, options));
             }
             """.formatted(path, body.replace('\'', '"')));
     }

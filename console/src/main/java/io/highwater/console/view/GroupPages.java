@@ -1,0 +1,102 @@
+package io.highwater.console.view;
+
+import io.highwater.broker.inspection.CoordinatedGroup;
+import io.highwater.broker.inspection.InspectionRequest;
+import io.highwater.broker.inspection.InspectionResponse;
+import io.highwater.broker.observe.status.CoordinatedGroups;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Reads all groups of one coordinator, one limited answer after the other. */
+final class GroupPages {
+    /** No more is asked for after so many groups, offsets, members and assigned partitions together. */
+    private static final int MOST_ENTRIES = 100_000;
+
+    /** Of all coordinators together, because the node that asks keeps them on its heap. */
+    private static final int MOST_ENTRIES_IN_ALL = 300_000;
+
+    /** So much of a name counts as one more entry. */
+    private static final int CHARS_PER_ENTRY = 64;
+
+    private final Function<InspectionRequest, CompletionStage<@Nullable InspectionResponse>> coordinator;
+    private final Executor merging;
+    private final List<CoordinatedGroup> groups = new ArrayList<>();
+    private final int mostEntries;
+    private int entries;
+    private boolean isCut;
+
+    /**
+     * What a coordinator has told.
+     *
+     * @param isReady false if an answer has not come, or if it is still loading
+     * @param isCut whether a limit has left groups or offsets out
+     */
+    record Read(List<CoordinatedGroup> groups, boolean isReady, boolean isCut) {}
+
+    /**
+     * @param coordinator gives null if it does not answer
+     * @param brokers how many are read at the same time
+     */
+    GroupPages(
+            Function<InspectionRequest, CompletionStage<@Nullable InspectionResponse>> coordinator,
+            int brokers,
+            Executor merging) {
+        this.mostEntries = Math.min(MOST_ENTRIES, MOST_ENTRIES_IN_ALL / brokers);
+        this.coordinator = coordinator;
+        this.merging = merging;
+    }
+
+    /** Once. */
+    CompletionStage<Read> read() {
+        String after = groups.isEmpty() ? null : groups.get(groups.size() - 1).id();
+        return coordinator
+                .apply(InspectionRequest.coordinatedGroups(after))
+                .thenComposeAsync(
+                        answer -> answer != null && add(answer.groups(), after)
+                                ? read()
+                                : CompletableFuture.completedFuture(
+                                        new Read(groups, answer != null && Gaps.isReady(answer), isCut)),
+                        merging);
+    }
+
+    /** Returns whether to ask for the next page. */
+    private boolean add(List<CoordinatedGroup> page, @Nullable String after) {
+        if (after != null && !page.isEmpty() && page.get(0).id().compareTo(after) <= 0) {
+            isCut = true; // a broker of 0.9 has only its first page
+            return false;
+        }
+        int offsets = 0;
+        int taken = 0;
+        for (CoordinatedGroup group : page) {
+            offsets += group.committed().size();
+            boolean lacksOffsets = offsets >= CoordinatedGroups.MOST_OFFSETS;
+            boolean lacksMembers = group.members() > 0 && group.assigned().isEmpty();
+            if (taken > 0 && (lacksOffsets || lacksMembers)) {
+                break; // the answer had no room left, so the next one begins with this group
+            }
+            isCut |= lacksOffsets;
+            groups.add(group);
+            entries += entriesOf(group);
+            taken++;
+        }
+        boolean hasMore = taken < page.size() || taken >= CoordinatedGroups.MOST_GROUPS;
+        isCut |= hasMore && entries >= mostEntries;
+        return hasMore && entries < mostEntries;
+    }
+
+    private static int entriesOf(CoordinatedGroup group) {
+        return 1
+                + group.id().length() / CHARS_PER_ENTRY
+                + group.committed().stream()
+                        .mapToInt(each -> 1 + each.topic().length() / CHARS_PER_ENTRY)
+                        .sum()
+                + group.assigned().stream()
+                        .mapToInt(each -> 1 + each.partitions().size())
+                        .sum();
+    }
+}
