@@ -11,6 +11,9 @@ final class HotTail {
     /** Largest part that counts as hot. */
     static final int BYTES = 16 << 20;
 
+    /** What a consumer usually fetches at once. With more, a catch-up of many small logs would count as near their ends. */
+    private static final int NEAR_BYTES = 1 << 20;
+
     private final PageCacheClock clock;
 
     private volatile @Nullable Mark older;
@@ -19,7 +22,8 @@ final class HotTail {
     /** Two more marks, which never expire: see {@link #isNear}. */
     private volatile long nearOffset = Long.MAX_VALUE;
 
-    private @Nullable Mark nextNear;
+    private long nextNearOffset = Long.MAX_VALUE;
+    private int nextNearPosition = -NEAR_BYTES;
 
     /**
      * Where an append began.
@@ -42,12 +46,12 @@ final class HotTail {
                 || position - last.position >= BYTES / 2
                 || now - last.writtenAt >= PageCacheClock.LIFE_NANOS / 2) {
             older = last;
-            Mark mark = new Mark(offset, position, slot, now);
-            newer = mark;
-            if (nextNear == null || position - nextNear.position >= BYTES / 2) {
-                nearOffset = nextNear == null ? offset : nextNear.offset;
-                nextNear = mark;
-            }
+            newer = new Mark(offset, position, slot, now);
+        }
+        if (position - NEAR_BYTES >= nextNearPosition) {
+            nearOffset = Math.min(offset, nextNearOffset);
+            nextNearOffset = offset;
+            nextNearPosition = position;
         }
     }
 
@@ -56,10 +60,11 @@ final class HotTail {
         older = null;
         newer = null;
         nearOffset = Long.MAX_VALUE;
-        nextNear = null;
+        nextNearOffset = Long.MAX_VALUE;
+        nextNearPosition = -NEAR_BYTES;
     }
 
-    /** Whether an offset is among the last half to twice {@link #BYTES} that were appended, however long ago. */
+    /** Whether an offset is among the last one to two {@link #NEAR_BYTES} that were appended, however long ago. */
     boolean isNear(long offset) {
         return offset >= nearOffset;
     }

@@ -37,14 +37,14 @@ class HotTailTest {
 
     @ParameterizedTest
     @ValueSource(longs = {0, 100, 499, 3_600_000})
-    void theLastMebibytesAreNearTheEndHoweverOldUntilATruncation(long pauseMs) {
+    void theLastMebibyteIsNearTheEndHoweverOldUntilATruncation(long pauseMs) {
         assertThat(tail.isNear(0)).isFalse();
         for (int next = 0; next < 100; next++) {
             tail.appended(next, next << 20, 0, 1 << 20);
             nanos += pauseMs * 1_000_000;
 
-            assertThat(tail.isNear(Math.max(0, next - 8))).isTrue();
-            assertThat(tail.isNear(next - 32)).isFalse();
+            assertThat(tail.isNear(Math.max(0, next - 1))).isTrue();
+            assertThat(tail.isNear(next - 3)).isFalse();
         }
         tail.truncated();
 
