@@ -56,6 +56,13 @@ final class AskedCluster {
     /** Followers cannot fetch from these, and leaders wait for them. */
     final Set<Integer> unreachable = new HashSet<>();
 
+    /** These fetch all the time and are in the ISR, but were last caught up 6 s ago. */
+    final Set<Integer> behind = new HashSet<>();
+
+    /** The only replica of the state of share groups; null without that topic. */
+    @Nullable
+    Integer shareStateBroker;
+
     final Set<Integer> silentVoters = new HashSet<>();
     final List<GroupDetails> groups = new ArrayList<>();
     IntFunction<@Nullable String> racks = id -> null;
@@ -133,6 +140,11 @@ final class AskedCluster {
         ImageBuilder builder =
                 new ImageBuilder().offset(1).topic(topic("orders", partitions)).topic(topic("__consumer_offsets", 1));
         brokers().forEach(id -> builder.broker(TestImages.brokerIn(racks.apply(id), id, fenced.contains(id))));
+        if (shareStateBroker != null) {
+            Uuid id = new Uuid(8, 8);
+            String name = "__share_group_state";
+            builder.topic(new TopicView(name, id, List.of(partition(name, id, 0, List.of(shareStateBroker)))));
+        }
         cordoned.forEach(builder::cordon);
         ClusterImage image = builder.build();
         var voters = Stream.of(101, 102, 103)
@@ -163,6 +175,10 @@ final class AskedCluster {
         List<Integer> assigned = IntStream.range(index, index + replicas.applyAsInt(index))
                 .mapToObj(each -> each % size + 1)
                 .toList();
+        return partition(topic, id, index, assigned);
+    }
+
+    private PartitionView partition(String topic, Uuid id, int index, List<Integer> assigned) {
         List<Integer> isr = assigned.stream()
                 .filter(each -> !fenced.contains(each) && !lagging.contains(each))
                 .toList();
@@ -225,6 +241,9 @@ final class AskedCluster {
         List<FollowerView> followers = partition.replicas().stream()
                 .filter(id -> id != partition.leader())
                 .map(id -> {
+                    if (behind.contains(id)) {
+                        return new FollowerView(id, 0, laggingOffset, 6_000, 0);
+                    }
                     boolean isGone = unreachable.contains(id) || fenced.contains(id);
                     long waitedMs = isGone ? 9_000 : 0;
                     return new FollowerView(

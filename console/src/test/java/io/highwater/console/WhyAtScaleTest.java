@@ -274,6 +274,43 @@ class WhyAtScaleTest {
         assertThat(report.summary()).startsWith(sentence == null ? "The cluster has" : sentence);
     }
 
+    @ParameterizedTest
+    @CsvSource({"2 3, 4", "3, 2", "1 2 3, all"})
+    void brokersThatAreSilentOnlyOverHttpLeaveTheirPartitionsUnknown(String silent, String part) {
+        AskedCluster cluster = new AskedCluster(3);
+        cluster.silent.addAll(ids(silent));
+        cluster.silentVoters.addAll(List.of(102, 103));
+
+        assertThat(cluster.why().impact())
+                .isEqualTo("It is not known whether clients can use " + part + " of the 7 partitions.");
+    }
+
+    @Test
+    void onlyAFollowerThatDoesNotFetchStopsWrites() {
+        AskedCluster cluster = new AskedCluster(3);
+        cluster.behind.add(3);
+        assertThat(cluster.why().impact()).isNull();
+        assertThat(cluster.why().findings()).anyMatch(each -> each.cause().equals("WRITES_WAIT"));
+
+        cluster.behind.clear();
+        cluster.unreachable.add(3);
+        assertThat(cluster.why().impact()).startsWith("Clients cannot write with acks=all to 4 of the 7 partitions");
+    }
+
+    @Test
+    void aShareGroupAcknowledgesThroughItsOwnTopic() {
+        AskedCluster cluster = new AskedCluster(3);
+        cluster.addGroup("workers", "share", 1, 5);
+        cluster.shareStateBroker = 3;
+        cluster.fenced.add(3);
+        assertThat(cluster.whyGroup("workers").impact()).isEqualTo("The group cannot acknowledge records.");
+        assertThat(cluster.why().impact()).endsWith("or acknowledge records in share groups.");
+
+        cluster.shareStateBroker = 1;
+        cluster.fenced.add(2);
+        assertThat(cluster.whyGroup("workers").impact()).isEqualTo("The group cannot rebalance.");
+    }
+
     private static List<Integer> ids(@Nullable String words) {
         return words == null
                 ? List.of()

@@ -112,8 +112,8 @@ final class Beginnings {
     }
 
     /**
-     * Adds nothing for a client that has asked for both ends at once, because either may be its start. Nor just after a
-     * change of leader: the client may have got its start from the former one, and now only measure its lag.
+     * Adds nothing for a client that has asked for both ends at once, because either may be its start. Nor a skip just
+     * after a change of leader: the client may have got its start from the former one, and now only measure its lag.
      */
     private void addLookup(PartitionName partition, String clientId, String host, long wallMs, String need) {
         if (evidence.memberOf(details, clientId, host) == null) {
@@ -127,10 +127,13 @@ final class Beginnings {
                 .filter(each -> each.wallMs() >= wallMs - SAME_TIME_MS && each.wallMs() <= wallMs + MAX_DELAY_MS)
                 .sorted(Comparator.comparingLong(OffsetAnswer::wallMs))
                 .toList();
-        if (lookups.isEmpty() || lookups.get(0).byNewLeader()) {
+        if (lookups.isEmpty()) {
             return;
         }
         OffsetAnswer first = lookups.get(0);
+        if (first.byNewLeader() && first.offset() > first.logStartOffset()) {
+            return;
+        }
         boolean isLatest = first.kind().equals(OffsetAnswer.LATEST);
         // A claim that records were skipped needs more: the client must not ask for an earlier offset afterwards.
         if (lookups.stream()

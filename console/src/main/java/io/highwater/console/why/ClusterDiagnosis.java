@@ -39,10 +39,8 @@ final class ClusterDiagnosis {
                 + " and " + count(groups.size(), evidence.gaps().isEmpty() ? "group" : "known group");
         String description = "The cluster has " + size + ".";
         String more = ofGroups.size() > MAX_GROUPS ? " " + count(ofGroups.size(), "group") + " are in trouble." : "";
-        String impact = WhyReport.severityOf(findings).equals(WhyReport.CRITICAL)
-                ? Impact.ofCluster(evidence, partitions)
-                : null;
-        String summary = description + (impact == null ? verdict(findings, evidence, !refusals.isEmpty()) : "") + more;
+        String impact = Impact.ofCluster(evidence, partitions);
+        String summary = description + verdict(findings, evidence, !refusals.isEmpty(), impact != null) + more;
         return WhyReport.of(
                         evidence, impact, summary, description + more, RackFindings.withoutEffects(findings), List.of())
                 .without(ofGroups.stream().skip(MAX_GROUPS).collect(Collectors.toSet()));
@@ -65,9 +63,9 @@ final class ClusterDiagnosis {
         return findings;
     }
 
-    private static String verdict(List<Finding> findings, Evidence evidence, boolean hasRefused) {
+    private static String verdict(List<Finding> findings, Evidence evidence, boolean hasRefused, boolean hasImpact) {
         if (WhyReport.severityOf(findings).equals(WhyReport.CRITICAL)) {
-            return " It is in trouble.";
+            return hasImpact ? "" : " It is in trouble.";
         }
         List<Finding> troubles = findings.stream().filter(Finding::trouble).toList();
         if (!troubles.isEmpty()) {

@@ -27,6 +27,7 @@ import io.highwater.controlplane.QuorumState;
 import io.highwater.controlplane.TopicView;
 import io.highwater.coordination.history.Phrases;
 import io.highwater.coordination.runtime.StateTopic;
+import io.highwater.coordination.share.SharePartitionId;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -227,6 +228,27 @@ record Evidence(
                         .mapToLong(event -> wallMs - event.wallMs() - event.durationMs())
                         .min()
                         .orElse(Long.MAX_VALUE);
+    }
+
+    static boolean isShared(GroupDetails group) {
+        return group.group().type().equalsIgnoreCase("share");
+    }
+
+    /** The partitions that store the acknowledgements of a share group; none for another group. */
+    static List<PartitionView> shareStatePartitions(ClusterImage image, GroupDetails group) {
+        TopicView state = image.topic(Topic.SHARE_GROUP_STATE_TOPIC_NAME);
+        if (state == null || !isShared(group)) {
+            return List.of();
+        }
+        return partitions(image, group).stream()
+                .flatMap(name -> Stream.ofNullable(image.topic(name.topic()))
+                        .map(topic -> new SharePartitionId(group.group().id(), topic.id(), name.partition())))
+                .map(id -> StateTopic.partitionFor(
+                        id.coordinatorKey(), state.partitions().size()))
+                .distinct()
+                .sorted()
+                .flatMap(index -> Stream.ofNullable(state.partition(index)))
+                .toList();
     }
 
     static long readableEnd(ReplicaState leader, long committed) {

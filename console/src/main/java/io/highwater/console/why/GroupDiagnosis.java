@@ -137,11 +137,14 @@ final class GroupDiagnosis {
     private WhyReport report() {
         List<PartitionView> read = evidence.views(Evidence.partitions(evidence.image(), details));
         PartitionView state = evidence.statePartition(group.id());
-        List<Finding> findings = new ArrayList<>(NodeFindings.of(
-                evidence, Stream.concat(read.stream(), Stream.ofNullable(state)).toList()));
+        List<PartitionView> acknowledged = Evidence.shareStatePartitions(evidence.image(), details);
+        List<PartitionView> needed = new ArrayList<>(read);
+        Stream.concat(Stream.ofNullable(state), acknowledged.stream()).forEach(needed::add);
+        List<Finding> findings = new ArrayList<>(NodeFindings.of(evidence, needed));
         if (state != null) {
             findings.addAll(ofCoordinator(evidence, state));
         }
+        findings.addAll(StateTopicFindings.of(evidence, acknowledged));
         findings.addAll(new PartitionFindings(evidence, read).ofReading());
         findings.addAll(present());
         List<Finding> refusals = new ArrayList<>(DeadLetterFindings.ofGroup(evidence, group.id()));
@@ -171,8 +174,10 @@ final class GroupDiagnosis {
                         + (rebalances > 1 ? " It rebalanced at least " + rebalances + " times in the last hour." : "");
         String summary =
                 description + (isWell && group.members() > 0 ? Reassurance.GROUP + unseen() + Reassurance.UNSEEN : "");
-        return WhyReport.of(
-                evidence, Impact.ofGroup(evidence, read, state), summary, description, findings, newest(recent));
+        String impact = Evidence.isShared(details)
+                ? Impact.ofShareGroup(evidence, read, state, acknowledged)
+                : Impact.ofGroup(evidence, read, state);
+        return WhyReport.of(evidence, impact, summary, description, findings, newest(recent));
     }
 
     /** Where it began, its members and commits, where its lag is, and what its topics hold. */

@@ -34,13 +34,14 @@ final class Impact {
         impact.addWriting();
         impact.addReading();
         impact.addCommits();
+        long unknown = impact.count(impact.access::isUnknown);
+        if (impact.actions.isEmpty() && unknown > 0) {
+            return "It is not known whether clients can use " + impact.share(unknown, false, "all") + ".";
+        }
         if (impact.actions.isEmpty() && !evidence.nodes().hasController()) {
             impact.actions.add("create or change topics");
         }
-        long unknown = impact.count(impact.access::isUnknown);
-        return impact.actions.isEmpty() && unknown > 0
-                ? "It is not known whether clients can use " + impact.share(unknown, false) + "."
-                : impact.sentence("Clients");
+        return impact.sentence("Clients");
     }
 
     static @Nullable String ofTopic(Evidence evidence, List<PartitionView> partitions) {
@@ -57,6 +58,21 @@ final class Impact {
         impact.addReading();
         if (state != null && impact.access.stopsAcksAll(state)) {
             impact.actions.add("commit offsets");
+        }
+        return impact.sentence("The group");
+    }
+
+    /** @param acknowledged the partitions that store its acknowledgements */
+    static @Nullable String ofShareGroup(
+            Evidence evidence,
+            List<PartitionView> read,
+            @Nullable PartitionView state,
+            List<PartitionView> acknowledged) {
+        Impact impact = new Impact(evidence, read, "its");
+        impact.addReading();
+        impact.addCommits(acknowledged, "acknowledge records", "acknowledge some records");
+        if (state != null && impact.access.stopsAcksAll(state)) {
+            impact.actions.add("rebalance");
         }
         return impact.sentence("The group");
     }
@@ -79,29 +95,37 @@ final class Impact {
     private void addCommits() {
         addCommits(Topic.GROUP_METADATA_TOPIC_NAME, "commit offsets", "commit the offsets of some groups");
         addCommits(Topic.TRANSACTION_STATE_TOPIC_NAME, "commit transactions", "commit some transactions");
+        addCommits(
+                Topic.SHARE_GROUP_STATE_TOPIC_NAME,
+                "acknowledge records in share groups",
+                "acknowledge some records in share groups");
     }
 
     private void addCommits(String topic, String ifAll, String ifSome) {
         TopicView state = evidence.image().topic(topic);
-        if (state != null && state.partitions().stream().anyMatch(access::stopsAcksAll)) {
-            actions.add(state.partitions().stream().allMatch(access::stopsAcksAll) ? ifAll : ifSome);
+        addCommits(state == null ? List.of() : state.partitions(), ifAll, ifSome);
+    }
+
+    private void addCommits(List<PartitionView> state, String ifAll, String ifSome) {
+        if (state.stream().anyMatch(access::stopsAcksAll)) {
+            actions.add(state.stream().allMatch(access::stopsAcksAll) ? ifAll : ifSome);
         }
     }
 
     private void add(String action, long stopped, boolean mayBeMore) {
         if (stopped > 0) {
-            actions.add(action + share(stopped, mayBeMore));
+            actions.add(action + share(stopped, mayBeMore, "any"));
             hasNamedPartitions = true;
         }
     }
 
     /** "7 of the 21 partitions", "any of them". */
-    private String share(long part, boolean mayBeMore) {
+    private String share(long part, boolean mayBeMore, String whole) {
         if (partitions.size() == 1) {
             return hasNamedPartitions ? "it" : article + " only partition";
         }
         return (part == partitions.size()
-                        ? "any"
+                        ? whole
                         : String.format(Locale.ROOT, "%s%,d", mayBeMore ? "at least " : "", part))
                 + " of "
                 + (hasNamedPartitions ? "them" : article + " " + Sentences.count(partitions.size(), "partition"));

@@ -241,6 +241,8 @@ final class InquiryRun {
         // The contents of a group's topics are about all their partitions. These come last, in case of a limit.
         Set<PartitionName> all = new LinkedHashSet<>(names);
         if (scope == Scope.GROUP) {
+            groups().forEach(group ->
+                    Evidence.shareStatePartitions(image, group).forEach(each -> all.add(Evidence.name(each))));
             groups().forEach(group -> all.addAll(Evidence.uncommitted(image, group)));
         }
         return all;

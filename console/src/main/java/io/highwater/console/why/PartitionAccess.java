@@ -32,7 +32,7 @@ final class PartitionAccess {
     boolean stopsReads(PartitionView partition) {
         return partition.leader() == PartitionView.NO_LEADER
                 || evidence.lost().containsKey(Evidence.name(partition))
-                || isStranded(partition);
+                || (!hasController && down.contains(partition.leader()));
     }
 
     /** Whatever their {@code acks}. */
@@ -44,16 +44,14 @@ final class PartitionAccess {
     boolean stopsAcksAll(PartitionView partition) {
         return stopsWrites(partition)
                 || isUnderMinIsr(partition)
-                || !late(partition).isEmpty()
+                || late(partition).stream().anyMatch(id -> hasStoppedFetching(id, partition))
                 || (!hasHeardOf(partition) && inSync(partition).stream().anyMatch(id -> cannotFetch(id, partition)));
     }
 
     /** Whether writes may be stopped, although nothing shows it. */
     boolean isUnknown(PartitionView partition) {
         return !stopsAcksAll(partition)
-                && (!hasHeardOf(partition)
-                        || hasLeaderThat(BrokerCondition.DISK_HANGS, partition)
-                        || inSync(partition).stream().anyMatch(nodes.silent()::contains));
+                && (!hasHeardOf(partition) || hasLeaderThat(BrokerCondition.DISK_HANGS, partition));
     }
 
     /** With a controller, a leader that is still registered has only a problem with HTTP, or is replaced in seconds. */
@@ -93,6 +91,17 @@ final class PartitionAccess {
         return Stream.concat(reported, stuck)
                 .filter(inSync(partition)::contains)
                 .toList();
+    }
+
+    private boolean hasStoppedFetching(int id, PartitionView partition) {
+        ReplicaState state = state(partition);
+        return down.contains(id)
+                || cannotFetch(id, partition)
+                || (state != null
+                        && state.followers().stream()
+                                .anyMatch(each -> each.replicaId() == id
+                                        && each.silentMs() >= NodeFactSource.SILENT_FOLLOWER_MS
+                                        && state.lag(each) > 0));
     }
 
     /** The followers for which a write has waited for long. */

@@ -125,7 +125,7 @@ final class ProgressFindings {
         this.evidence = evidence;
         this.details = details;
         this.settledMs = evidence.settledMs(details);
-        this.isShared = details.group().type().equalsIgnoreCase("share");
+        this.isShared = Evidence.isShared(details);
         details.group().assigned().forEach(each -> each.partitions().forEach(name -> owners.put(name, each.member())));
         Map<PartitionName, CommitProgress> progress = new HashMap<>();
         details.progress().forEach(each -> progress.put(each.partition(), each));
@@ -148,10 +148,30 @@ final class ProgressFindings {
         ProgressFindings group = new ProgressFindings(evidence, details);
         return details.group().members() > 0
                 ? group.all()
-                : group.rates(Place::steadily, place -> true).stream().toList();
+                : group.ratesOfJob().stream().toList();
     }
 
-    /** The partitions of a share group with a member that is at work, in this partition or in another of its own. */
+    /** A commit that has stood during the job's last two commits in that topic counts too. */
+    private Optional<Finding> ratesOfJob() {
+        Map<String, Long> pacedMs = new HashMap<>();
+        for (Place place : places) {
+            CommitProgress.Pace pace = place.steadily();
+            if (pace != null) {
+                pacedMs.merge(place.name.topic(), pace.to().ageMs(), Math::min);
+            }
+        }
+        return rates(
+                place -> stalledMs(place) > pacedMs.getOrDefault(place.name.topic(), Long.MAX_VALUE)
+                        ? place.lately()
+                        : place.steadily(),
+                place -> place.steadily() != null,
+                CommitMarks.PERIOD_MS);
+    }
+
+    /**
+     * The partitions of a share group with a member that is at work, in this partition or in another of its own. It may be
+     * at work in a topic that the details leave out.
+     */
     static Set<PartitionName> attended(Evidence evidence, GroupDetails details) {
         return new ProgressFindings(evidence, details).attended();
     }
@@ -162,8 +182,11 @@ final class ProgressFindings {
         evidence.unfinished(details.group().id()).stream()
                 .filter(each -> each.idleMs() == 0)
                 .forEach(each -> busy.add(each.partition()));
+        Set<String> covered = new HashSet<>(details.topics());
+        details.group().committed().forEach(each -> covered.add(each.topic()));
         return details.group().assigned().stream()
-                .filter(each -> each.partitions().stream().anyMatch(busy::contains))
+                .filter(each -> each.partitions().stream()
+                        .anyMatch(name -> busy.contains(name) || !covered.contains(name.topic())))
                 .flatMap(each -> each.partitions().stream())
                 .collect(Collectors.toSet());
     }
@@ -222,7 +245,7 @@ final class ProgressFindings {
 
     /** The partitions whose consumers should be watched. */
     static Stream<PartitionName> suspects(GroupDetails details) {
-        if (details.group().members() <= 0 || details.group().type().equalsIgnoreCase("share")) {
+        if (details.group().members() <= 0 || Evidence.isShared(details)) {
             return Stream.of();
         }
         Map<PartitionName, Long> committed = new HashMap<>();
@@ -253,7 +276,7 @@ final class ProgressFindings {
                 .toList();
         places.removeAll(new HashSet<>(orphans));
         List<Finding> findings = stalls();
-        rates(Place::lately, Place::moves).ifPresent(findings::add);
+        rates(Place::lately, Place::moves, 0).ifPresent(findings::add);
         if (knowsOwners && owners.isEmpty()) {
             findings.add(new Finding(
                     Cause.NOT_ASSIGNED,
@@ -445,23 +468,40 @@ final class ProgressFindings {
                         : ", and the log ends at offset " + place.leader.highWatermark() + ".");
     }
 
-    /** Only for a group that moves. Partitions that stand still count in its rates, and in its lag. */
-    private Optional<Finding> rates(Function<Place, CommitProgress.@Nullable Pace> measure, Predicate<Place> moves) {
+    /**
+     * Only for a group that moves. Partitions that stand still count in its rates, and in its lag.
+     *
+     * @param blurMs how much later than a commit its mark may be
+     */
+    private Optional<Finding> rates(
+            Function<Place, CommitProgress.@Nullable Pace> measure, Predicate<Place> moves, long blurMs) {
+        double blurPerSecond = 0;
+        long lagAtCommit = 0;
         double committedPerSecond = 0;
         double writtenPerSecond = 0;
         long windowMs = 0;
         long lag = 0;
         for (Place place : places) {
             CommitProgress.Pace pace = measure.apply(place);
-            lag += place.offset >= 0 ? place.lag() : 0;
+            long lagHere = place.offset >= 0 ? place.lag() : 0;
+            lag += lagHere;
+            lagAtCommit += pace == null
+                    ? lagHere
+                    : Math.min(
+                            lagHere,
+                            Math.max(0, pace.to().highWatermark() - pace.to().offset()));
             if (pace != null) {
                 CommitProgress.Mark earlier = pace.from();
                 double seconds = (earlier.ageMs() - pace.to().ageMs()) / 1000.0;
                 committedPerSecond += (pace.to().offset() - earlier.offset()) / seconds;
-                writtenPerSecond += Math.max(0, pace.to().highWatermark() - earlier.highWatermark()) / seconds;
-                if (moves.test(place)
-                        && earlier.ageMs() >= BEHIND_MS
-                        && earlier.highWatermark() - place.offset > CommitMarks.MARKERS) {
+                double written = Math.max(0, pace.to().highWatermark() - earlier.highWatermark()) / seconds;
+                writtenPerSecond += written;
+                blurPerSecond += moves.test(place) ? written * blurMs / 1000 / seconds : 0;
+                // A job's pace may begin minutes ago, which is too early to tell whether it is behind.
+                long due = Math.min(
+                        pace.to().highWatermark(),
+                        Objects.requireNonNullElse(place.earlier(), earlier).highWatermark());
+                if (moves.test(place) && earlier.ageMs() >= BEHIND_MS && due - place.offset > CommitMarks.MARKERS) {
                     windowMs = Math.max(windowMs, earlier.ageMs());
                 }
             }
@@ -472,8 +512,9 @@ final class ProgressFindings {
         String rates = "In the last " + Phrases.duration(windowMs) + " it committed " + rate(committedPerSecond)
                 + " records a second, while " + rate(writtenPerSecond) + " were written. At these rates it ";
         double gainPerSecond = committedPerSecond - writtenPerSecond;
-        if (Math.abs(gainPerSecond) < RATE_NOISE * writtenPerSecond * Math.max(1, RATE_WINDOW_MS / windowMs)) {
-            long behindMs = (long) (lag * 1000 / writtenPerSecond);
+        double noisePerSecond = RATE_NOISE * writtenPerSecond * Math.max(1, RATE_WINDOW_MS / windowMs);
+        if (Math.abs(gainPerSecond) < Math.max(noisePerSecond, blurPerSecond)) {
+            long behindMs = (long) (lagAtCommit * 1000 / writtenPerSecond);
             return Optional.of(new Finding(
                     Cause.STAYS_BEHIND,
                     Math.min(behindMs, settledMs) >= RARE_COMMIT_MS,

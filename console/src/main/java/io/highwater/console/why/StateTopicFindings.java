@@ -28,9 +28,18 @@ final class StateTopicFindings {
 
     /** @param subject the topic in question, which has its own findings */
     static List<Finding> of(Evidence evidence, String subject) {
+        return of(
+                evidence,
+                partitions(evidence.image()).stream()
+                        .filter(each -> !each.topic().equals(subject))
+                        .toList());
+    }
+
+    static List<Finding> of(Evidence evidence, List<PartitionView> all) {
         List<Finding> findings = new ArrayList<>();
         EFFECTS.forEach((topic, effect) -> {
-            List<PartitionView> partitions = topic.equals(subject) ? List.of() : partitions(evidence.image(), topic);
+            List<PartitionView> partitions =
+                    all.stream().filter(each -> each.topic().equals(topic)).toList();
             for (Finding each : new PartitionFindings(evidence, partitions).ofWriting()) {
                 findings.add(new Finding(each.cause(), true, null, each.text() + " " + effect));
             }

@@ -47,6 +47,9 @@ public record WhyReport(
     /** No finding is trouble. */
     public static final String OK = "ok";
 
+    /** Until the {@link Inquiry}, which knows when it began, gives the report its coverage. */
+    private static final Coverage UNFINISHED = Coverage.of(0, List.of("The inquiry has not finished."));
+
     public WhyReport {
         brief = new Brief(findings, gaps).equals(brief) ? null : brief;
     }
@@ -76,7 +79,7 @@ public record WhyReport(
                 description,
                 Brief.of(evidence, findings),
                 first,
-                Coverage.of(evidence.wallMs(), evidence.gaps()));
+                UNFINISHED);
     }
 
     static String severityOf(List<Finding> findings) {

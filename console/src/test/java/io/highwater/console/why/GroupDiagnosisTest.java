@@ -149,12 +149,20 @@ class GroupDiagnosisTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, 20", "2, 20", "2, 100", "8, 400"})
+    @CsvSource({"1, 20", "2, 20", "3, 20", "2, 100", "3, 100", "8, 400"})
     void aGroupThatIsResetByHandIsNoTrouble(int times, int period) {
-        assertThat(troubles((times + 5L) * period + 100, 0, () -> {
+        assertThat(troubles((times + 5L) * period + 100, 7, () -> {
                     committed = Math.min(times, Math.max(0, second - 100) / period);
                 }))
                 .isEmpty();
+    }
+
+    @Test
+    void aResetDoesNotReviveAJobThatHasEnded() {
+        NavigableMap<Long, String> troubles =
+                troubles(600, 0, () -> committed = second < 400 ? Math.min(second, 200) : 300);
+
+        assertThat(troubles.lastKey()).isBetween(200L, 250L);
     }
 
     @Test
@@ -174,6 +182,15 @@ class GroupDiagnosisTest {
         answers.add(new OffsetAnswer(5_000, "LATEST", "", "orders", 0, 664, 0, "app", MEMBER.host(), true));
 
         assertThat(report().findings()).noneMatch(each -> each.text().contains("skipped"));
+    }
+
+    @Test
+    void aBeginningWithoutASkipIsToldAlsoAfterAChangeOfLeader() {
+        runFor(1, 2);
+        answers.add(new OffsetAnswer(0, "NO_COMMIT", "g", "orders", 0, -1, -1, "app", MEMBER.host()));
+        answers.add(new OffsetAnswer(0, "EARLIEST", "", "orders", 0, 0, 0, "app", MEMBER.host(), true));
+
+        assertThat(report().findings()).extracting(Finding::cause).contains("READING_BEGAN");
     }
 
     /** Each step is a kind of answer, and its time in seconds after the member has joined. */

@@ -56,16 +56,29 @@ class ShareWorkersTest {
         "0, LEFT, WAITS, "
     })
     void aMemberThatHangsIsTroubleAndASlowOneIsNot(int members, Work first, Work second, @Nullable String cause) {
-        assertThat(ClusterDiagnosis.of(evidence(members, List.of(first, second)))
+        assertThat(ClusterDiagnosis.of(evidence(members, List.of(first, second), "jobs"))
                         .findings())
                 .filteredOn(WhyReport.Finding::trouble)
                 .extracting(WhyReport.Finding::cause)
                 .containsExactlyElementsOf(Stream.ofNullable(cause).toList());
     }
 
-    private static Evidence evidence(int size, List<Work> work) {
+    /** The evidence about one topic does not show the work in another. */
+    @ParameterizedTest
+    @CsvSource({"1, false", "2, true"})
+    void aMemberThatMayBeBusyInAnotherTopicIsNoTroubleInThisOne(int members, boolean isTrouble) {
+        Evidence evidence = evidence(members, List.of(Work.WAITS, Work.WAITS), "mails");
+        var details = TopicDiagnosis.within(evidence.groups().get(0).details(), "jobs");
+
+        assertThat(new GroupDiagnosis(evidence, new Evidence.Coordinated(1, details))
+                        .inOneSentence()
+                        .trouble())
+                .isEqualTo(isTrouble);
+    }
+
+    private static Evidence evidence(int size, List<Work> work, String secondTopic) {
         List<GroupMember> members = List.of(FIRST, SECOND).subList(0, size);
-        List<PartitionName> names = List.of(new PartitionName("jobs", 0), new PartitionName("jobs", 1));
+        List<PartitionName> names = List.of(new PartitionName("jobs", 0), new PartitionName(secondTopic, 1));
         List<CoordinatedGroup.Committed> committed = new ArrayList<>();
         List<CommitProgress> progress = new ArrayList<>();
         List<UnfinishedRecord> unfinished = new ArrayList<>();
@@ -74,7 +87,7 @@ class ShareWorkersTest {
         var leader = new LeaderState(0, List.of(1), 1, List.of(), true, 0, false, null, null, List.of());
         for (PartitionName name : names) {
             Work here = work.get(name.partition());
-            committed.add(new CoordinatedGroup.Committed("jobs", name.partition(), here == Work.MOVES ? 50 : 0));
+            committed.add(new CoordinatedGroup.Committed(name.topic(), name.partition(), here == Work.MOVES ? 50 : 0));
             progress.add(new CommitProgress(name, before, before, null));
             if (here == Work.HELD) {
                 unfinished.add(new UnfinishedRecord("g", name, 0, "ACQUIRED", 1, "1", MINUTE_MS, false, 0));
@@ -84,7 +97,7 @@ class ShareWorkersTest {
             leaders.put(
                     name,
                     new ReplicaState(
-                            "jobs",
+                            name.topic(),
                             name.partition(),
                             1,
                             0,

@@ -70,7 +70,7 @@ public final class KnownCauses {
     public void onCommittedAgain(String transactionalId) {
         add(
                 new Subject("", "", "", transactionalId),
-                true,
+                false,
                 "The transaction was already committed, so no record is lost. That commit raised the producer's epoch,"
                         + " and an EndTxn before version 5 cannot repeat it. Flink may send one when it recovers.");
     }

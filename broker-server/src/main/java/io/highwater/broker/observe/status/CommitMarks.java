@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Remembers where the groups of this coordinator stood at its regular checks. Any thread. */
@@ -30,6 +29,9 @@ public final class CommitMarks {
 
     /** So many commits in a row make a pace. An operator who resets a group makes fewer. */
     private static final int PACE_COMMITS = 4;
+
+    /** A pace grows to this length, because a check finds a commit up to {@link #PERIOD_MS} late. */
+    private static final long PACE_MS = 90_000;
 
     private final LongSupplier monotonicMs;
     private volatile Map<String, Map<PartitionName, Marks>> byGroup = Map.of();
@@ -74,38 +76,47 @@ public final class CommitMarks {
                 || now.offset < before.last.offset
                 || now.highWatermark < before.last.highWatermark
                 || nowMs - before.last.atMs > MAX_PAUSE_MS) {
-            return new Marks(waiting, now, now, now, List.of(now));
+            return new Marks(waiting, now, now, now, List.of());
         }
         if (waiting != null && before.waiting != null && isSameWait(before.waiting, now)) {
             waiting = before.waiting;
         }
-        List<Mark> commits = now.offset == before.last.offset ? before.commits : with(before.commits, now);
+        List<Mark> commits = now.offset == before.last.offset ? before.commits : with(before, now);
         return nowMs - before.newer.atMs >= WINDOW_MS
                 ? new Marks(waiting, before.newer, now, now, commits)
                 : new Marks(waiting, before.older, before.newer, now, commits);
     }
 
-    private static List<Mark> with(List<Mark> commits, Mark now) {
-        Mark last = commits.get(commits.size() - 1);
-        if (last.offset < 0 || now.atMs - last.atMs > MAX_COMMIT_GAP_MS) {
+    private static List<Mark> with(Marks before, Mark now) {
+        List<Mark> commits = new ArrayList<>(before.commits);
+        if (commits.isEmpty()
+                || now.atMs - commits.get(commits.size() - 1).atMs > MAX_COMMIT_GAP_MS
+                || (commits.size() >= PACE_COMMITS && isOverdue(before))) {
             return List.of(now);
         }
-        return Stream.concat(commits.stream().skip(commits.size() == PACE_COMMITS ? 1 : 0), Stream.of(now))
-                .toList();
+        while (commits.size() >= PACE_COMMITS
+                && commits.get(commits.size() - 1).atMs - commits.get(1).atMs >= PACE_MS) {
+            commits.remove(0);
+        }
+        commits.add(now);
+        return List.copyOf(commits);
     }
 
     /** A commit is overdue once a check has missed it after the usual time between two, and a quarter more. */
+    private static boolean isOverdue(Marks marks) {
+        int gaps = marks.commits.size() - 1;
+        long newestMs = marks.commits.get(gaps).atMs;
+        long usualMs = (newestMs - marks.commits.get(0).atMs) / gaps;
+        return marks.last.atMs - newestMs > usualMs + usualMs / 4;
+    }
+
     private static CommitProgress.@Nullable Pace pace(Marks marks, long nowMs) {
-        if (marks.commits.size() < PACE_COMMITS) {
-            return null;
-        }
-        Mark from = marks.commits.get(0);
-        Mark newest = marks.commits.get(PACE_COMMITS - 1);
-        long usualMs = (newest.atMs - from.atMs) / (PACE_COMMITS - 1);
-        return marks.last.atMs - newest.atMs > usualMs + usualMs / 4
+        List<Mark> commits = marks.commits;
+        return commits.size() < PACE_COMMITS || isOverdue(marks)
                 ? null
                 : new CommitProgress.Pace(
-                        from.report(nowMs), marks.commits.get(PACE_COMMITS - 2).report(nowMs));
+                        commits.get(0).report(nowMs),
+                        commits.get(commits.size() - 2).report(nowMs));
     }
 
     /** What waited may have been only markers. Then the wait begins with the next record. */
