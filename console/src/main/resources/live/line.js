@@ -5,9 +5,6 @@
 /** @typedef {Pair & {headers: Pair[]}} Parts */
 
 const UTF_8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
-/** So many characters at the beginning decide whether a part is text. */
-const HEAD_CHARS = 256;
-const TEXT_CONTROLS = '\t\n\r\x1b';
 const CHUNK_BYTES = 8192;
 
 /**
@@ -40,7 +37,7 @@ export function shownParts(record) {
 }
 
 /**
- * Of the answer to part=record, which has Kafka's format: each part follows its length, and the headers their number.
+ * Of the answer to part=record, in which each part follows its length, and the headers their number.
  * @param {Uint8Array} stored
  * @returns {Parts}
  */
@@ -64,7 +61,7 @@ export function storedParts(stored) {
 }
 
 /**
- * Text as it is stored, and other bytes in Base64.
+ * As `consume --json` does: UTF-8 without NUL as text, and other bytes in Base64.
  * @param {Uint8Array | null} bytes
  */
 function exactly(bytes) {
@@ -73,7 +70,7 @@ function exactly(bytes) {
   }
   try {
     const text = UTF_8.decode(bytes);
-    return [...text.slice(0, HEAD_CHARS)].some((each) => each < ' ' && !TEXT_CONTROLS.includes(each)) ? inBase64(bytes) : text;
+    return text.includes('\0') ? inBase64(bytes) : text;
   } catch {
     return inBase64(bytes);
   }

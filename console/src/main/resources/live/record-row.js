@@ -3,7 +3,6 @@
 import { recordsAddress } from './address.js';
 import { h, mark, say } from './dom.js';
 import { saveFile } from './save.js';
-import { isCut } from './search.js';
 import { laidOut, marked } from './value.js';
 import { bytes, count, number } from './words.js';
 
@@ -74,7 +73,7 @@ export class RecordRow {
     const list = /** @type {HTMLElement} */ (h('dl'));
     this.element.append(list);
     this.#fill(list, this.record);
-    if (isCut(this.record)) {
+    if (this.record.cut) {
       await this.#search.shown(this.record).then((whole) => this.#fill(list, whole), (failure) => this.#fail(failure));
     }
     list.querySelectorAll('pre').forEach((box) => {

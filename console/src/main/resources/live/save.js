@@ -2,7 +2,7 @@
 
 import { h } from './dom.js';
 import { lineOf, shownParts, storedParts } from './line.js';
-import { isCut, MAX_SAVED } from './search.js';
+import { MAX_SAVED, pause } from './search.js';
 import { count, number } from './words.js';
 
 /** @import { Search } from './search.js' */
@@ -28,7 +28,7 @@ export class MatchFile {
   isRunning = true;
   #search;
   #report;
-  /** @type {{partition: number, offset: number, line: string, transactional: boolean}[]} */
+  /** @type {{partition: number, offset: number, line: string, transaction: string | null}[]} */
   #lines = [];
   #chars = 0;
   /** How many of the records found have been saved, or left out. */
@@ -36,6 +36,7 @@ export class MatchFile {
   /** Why the last record was left out. */
   #failure = '';
   #failuresInRow = 0;
+  #abort = new AbortController();
 
   /**
    * @param {Search} shown
@@ -72,6 +73,7 @@ export class MatchFile {
   /** Saves what the search has found so far. */
   stop() {
     this.isRunning = false;
+    this.#abort.abort();
     this.#search.stop();
   }
 
@@ -88,25 +90,46 @@ export class MatchFile {
     while (this.#goesOn() && this.#taken < found.length) {
       const record = found[this.#taken++];
       try {
-        const parts = isCut(record) ? storedParts(await this.#search.bytes(record, 'record')) : shownParts(record);
+        const parts = record.cut ? storedParts(await this.#readWhole(record)) : shownParts(record);
         const line = lineOf(this.#search.topic, record, parts);
-        this.#lines.push({ partition: record.partition, offset: record.offset, line, transactional: record.transactional });
+        this.#lines.push({ partition: record.partition, offset: record.offset, line, transaction: record.transaction });
         this.#chars += line.length;
         this.#failuresInRow = 0;
       } catch (failure) {
         this.#failure = `at offset ${number(record.offset)} of partition ${record.partition}: ${/** @type {Error} */ (failure).message}`;
-        this.#failuresInRow++;
+        // To go on would leave a hole in a committed transaction.
+        this.#failuresInRow += record.transaction === 'COMMITTED' ? MAX_FAILURES : 1;
       }
-      if (isCut(record)) {
+      if (record.cut) {
         this.#showProgress();
       }
     }
   }
 
-  #showProgress() {
-    const { left, uncounted, waiting } = this.#search;
+  /**
+   * Asks again after a failure that may pass, until the saving is stopped.
+   * @param {import('./api.js').Shown} record
+   */
+  async #readWhole(record) {
+    for (;;) {
+      try {
+        return await this.#search.bytes(record, 'record');
+      } catch (failure) {
+        const { message, cause: status } = /** @type {Error} */ (failure);
+        if (typeof status === 'number' && status < 500 && status !== 429) {
+          throw failure;
+        }
+        this.#showProgress(message);
+        await pause(this.#abort.signal).catch(() => { throw failure; });
+      }
+    }
+  }
+
+  /** @param {string | undefined} reason why the saving waits */
+  #showProgress(reason = this.#search.waiting[0]?.reason) {
+    const { left, uncounted } = this.#search;
     if (this.isRunning) {
-      const waits = waiting.length > 0 ? ` Waiting, because ${waiting[0].reason}.` : '';
+      const waits = reason ? ` Waiting, because ${reason}.` : '';
       this.#report(`Saving: ${count(this.#lines.length, 'record')} so far, ${uncounted > 0 ? 'at least ' : ''}${count(left, 'offset')} left.${waits}`);
     }
   }
@@ -116,10 +139,13 @@ export class MatchFile {
     const hasAll = search.follows ? search.error === '' && search.records.size === this.#taken : search.state === 'ended' && search.found === this.#taken;
     const end = this.#hasRoom() ? 'the saving was stopped' : `a file has at most ${count(MAX_SAVED, 'record')} and 64 MiB`;
     const leftOut = this.#taken - this.#lines.length;
+    const hasOpen = this.#lines.some((each) => each.transaction === 'OPEN');
     const lacks = (hasAll ? '' : ` There may be more: ${search.error || end}.`)
       + (search.skipped > 0 ? ` ${count(search.skipped, 'offset')} could not be read.` : '')
       + (leftOut > 0 ? ` ${count(leftOut, 'record')} could not be read whole, and the file lacks them. The last one is ${this.#failure}.` : '')
+      + (search.isStaggered ? ' Some partitions were reached only after the search began. There the list and the file can cover different offsets.' : '')
+      + (hasOpen && (search.bounds?.partitions ?? 0) > 1 ? ' A transaction that is open in one partition may already be committed in another.' : '')
       + (search.follows ? ' Of the tail, the file has only the records that were shown.' : '');
-    return lacks !== '' && this.#lines.some((each) => each.transactional) ? `${lacks} So it may have only a part of a transaction.` : lacks;
+    return lacks !== '' && this.#lines.some((each) => each.transaction !== null) ? `${lacks} So the file may have only a part of a transaction.` : lacks;
   }
 }

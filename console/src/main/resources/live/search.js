@@ -20,10 +20,6 @@ const MAX_RECHECKS = 8;
 /** @param {Shown} record */
 export const placeOf = (record) => `${record.partition}:${record.offset}`;
 
-/** @param {Shown} record */
-export const isCut = ({ key, value, headers, headerCount }) =>
-  headerCount > headers.length || [key, value, ...headers.flatMap((each) => [each.key, each.value])].some((part) => part?.cut);
-
 export class Search {
   /** @type {'running' | 'paused' | 'ended'} */
   state = 'paused';
@@ -38,6 +34,8 @@ export class Search {
   left = 0;
   /** Partitions whose offsets are not in `left`. */
   uncounted = 0;
+  /** Whether the first step has left the offsets of some partitions to be fixed later. */
+  isStaggered = false;
   /** Why the first offset gives no records. */
   hint = '';
   /** Offsets that could not be read, and the reasons for the last of them. */
@@ -85,13 +83,13 @@ export class Search {
   }
 
   /**
-   * Has the same records, and goes on by itself in the same offsets and times.
+   * Has the same records, and goes on by itself in the same times, and in the same offsets of all counted partitions.
    * @param {() => void} onChange
    */
   copy(onChange) {
     const copy = new Search(this.topic, this.query, onChange);
-    const { bounds, found, left, uncounted, skipped } = this;
-    Object.assign(copy, { bounds, found, left, uncounted, skipped, first: [...this.first], records: new Map(this.records) });
+    const { bounds, found, left, uncounted, isStaggered, skipped } = this;
+    Object.assign(copy, { bounds, found, left, uncounted, isStaggered, skipped, first: [...this.first], records: new Map(this.records) });
     copy.state = this.state === 'ended' ? 'ended' : 'paused';
     copy.#cursor = this.#cursor;
     return copy;
@@ -246,11 +244,12 @@ export class Search {
     this.left = step.left;
     this.waiting = step.waiting;
     this.uncounted = step.uncounted;
+    this.isStaggered ||= step.uncounted > 0 && !this.follows;
     this.bounds ??= step.bounds;
     this.hint ||= step.note ?? '';
     this.#coverage = step.coverage;
     this.skipped += step.skipped.reduce((sum, each) => sum + each.endOffset - each.firstOffset, 0);
-    step.coverage.gaps.slice(step.coverage.gaps.length - step.skipped.length).forEach((gap) => this.#note(gap));
+    step.skipped.forEach((each) => this.#note(each.text));
     if (!this.follows) {
       this.first.push(...step.records.slice(0, MAX_SAVED - this.first.length));
     }
@@ -285,7 +284,7 @@ export class Search {
  * Also lasts while the page is hidden.
  * @param {AbortSignal} signal
  */
-async function pause(signal) {
+export async function pause(signal) {
   do {
     await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
     signal.throwIfAborted();

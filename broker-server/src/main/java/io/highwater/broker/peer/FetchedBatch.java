@@ -18,15 +18,16 @@ import org.jspecify.annotations.Nullable;
  *
  * @param endOffset exclusive
  * @param outcome of its transaction; null without one
+ * @param unmarkedEndOffset the next marker of its producer in the response, or else the end of the response
  */
 public record FetchedBatch(
-        ByteBuffer bytes, long endOffset, @Nullable Outcome outcome) {
+        ByteBuffer bytes, long endOffset, @Nullable Outcome outcome, long unmarkedEndOffset) {
     /** What had become of a transaction when its record was read. */
     public enum Outcome {
         COMMITTED,
         ABORTED,
         OPEN,
-        /** The fetch alone does not tell. A search then looks further, and never reports this. */
+        /** The fetch alone does not tell. A search then looks further. */
         UNKNOWN
     }
 
@@ -60,7 +61,10 @@ public record FetchedBatch(
             all.add(new FetchedBatch(
                     records.buffer().slice(position, batch.sizeInBytes()),
                     batch.nextOffset(),
-                    batch.isTransactional() ? outcome : null));
+                    batch.isTransactional() ? outcome : null,
+                    Math.min(
+                            marker == null ? Long.MAX_VALUE : marker.offset,
+                            batches.get(0).nextOffset())));
         }
         Collections.reverse(all);
         return all;

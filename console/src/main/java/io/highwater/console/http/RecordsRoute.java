@@ -153,8 +153,7 @@ public final class RecordsRoute implements HttpRoutes {
         if (ClusterReport.isInternal(name)) {
             throw new BadRequestException(FORBIDDEN, "the records of Kafka's own topics are not shown");
         }
-        SearchParameters.requireSame(
-                topic, request.getParam("topicId", topic.id().toString()));
+        SearchParameters.checkTopicId(request, topic);
         return topic;
     }
 

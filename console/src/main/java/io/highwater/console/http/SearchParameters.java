@@ -20,6 +20,7 @@ import java.util.function.BiFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /** Reads and checks the parameters of a search for records. */
@@ -109,7 +110,7 @@ final class SearchParameters {
         return at;
     }
 
-    private static RecordQuery.Wanted wanted(HttpServerRequest request, long sinceMs, long nowMs)
+    private static RecordQuery.Wanted wanted(HttpServerRequest request, long firstMs, long nowMs)
             throws BadRequestException {
         String text = request.getParam("text", "");
         if (text.length() > RecordQuery.MAX_TEXT_CHARS) {
@@ -118,9 +119,10 @@ final class SearchParameters {
         }
         long untilMs =
                 request.getParam("until") == null ? Long.MAX_VALUE : timeMs(request, "until", nowMs, TimeReader::end);
-        if (untilMs < sinceMs) {
+        if (untilMs < firstMs) {
             throw new BadRequestException(BAD_REQUEST, "the search would end before the time at which it begins");
         }
+        long sinceMs = request.getParam("since") == null ? Long.MIN_VALUE : firstMs; // "at" only says where to begin
         return new RecordQuery.Wanted(
                 text, choice(request, "in", RecordQuery.Scope.ALL), matching(request), sinceMs, untilMs);
     }
@@ -173,12 +175,23 @@ final class SearchParameters {
         } catch (IllegalArgumentException e) {
             throw new BadRequestException(BAD_REQUEST, "the cursor is not the \"next\" of an earlier answer");
         }
-        requireSame(topic, cursor.topicId().toString());
+        requireSame(topic, cursor.topicId());
         return cursor;
     }
 
-    static void requireSame(TopicView topic, String topicId) throws BadRequestException {
-        if (!topicId.equals(topic.id().toString())) {
+    static void checkTopicId(HttpServerRequest request, TopicView topic) throws BadRequestException {
+        try {
+            requireSame(
+                    topic,
+                    Uuid.fromString(request.getParam("topicId", topic.id().toString())));
+        } catch (IllegalArgumentException e) {
+            throw new BadRequestException(
+                    BAD_REQUEST, "topicId is not the id of a topic, which has 22 characters of Base64");
+        }
+    }
+
+    private static void requireSame(TopicView topic, Uuid topicId) throws BadRequestException {
+        if (!topicId.equals(topic.id())) {
             throw new BadRequestException(
                     CONFLICT, "the search began in another topic, or this one was deleted and created again");
         }

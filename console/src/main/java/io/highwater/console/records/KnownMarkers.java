@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What searches have learned about where transactions end. Without it, each step within a long transaction would read on
- * to its marker anew. The thread of searches.
+ * to its marker anew. All readers share it, so it takes only what a fetch has shown, and nothing of a cursor.
+ * The thread of searches.
  */
 final class KnownMarkers {
     /** A step that finds more begins with none. */

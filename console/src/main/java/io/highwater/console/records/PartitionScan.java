@@ -39,9 +39,6 @@ final class PartitionScan {
     /** As the leader has listed it in this step; -1 before. */
     private long highWatermark = -1;
 
-    /** Of the last fetch. */
-    private long fetchedEndOffset;
-
     private long leftAtFirst;
     private long fetchedBytes;
 
@@ -68,7 +65,6 @@ final class PartitionScan {
      */
     void read(List<FoundRecord> found, long maxBytes, BooleanSupplier isLate) throws IOException {
         fitToLog();
-        leftAtFirst = left();
         long readBefore = previews.readBytes();
         BooleanSupplier isDone = () -> left() == 0
                 || found.size() >= query.limit()
@@ -127,7 +123,8 @@ final class PartitionScan {
         return skipped.stream().filter(each -> each.firstOffset() < fromOffset || each.endOffset() > endOffset);
     }
 
-    private void fitToLog() throws IOException {
+    /** Fixes the offsets and the moment, unless the search has done so. A step asks each leader only once. */
+    void fitToLog() throws IOException {
         long logStart = leaders.offset(partition, ListOffsetsRequest.EARLIEST_TIMESTAMP);
         long stableOffset = hasBegun() || query.origin() == RecordQuery.Origin.NOW
                 ? Long.MAX_VALUE
@@ -153,12 +150,13 @@ final class PartitionScan {
         long kept = Math.min(Math.max(fromOffset, logStart), endOffset);
         skip(fromOffset, kept, "they have been deleted");
         fromOffset = kept;
+        leftAtFirst = left();
     }
 
     private void fetchForward(List<FoundRecord> found, BooleanSupplier isDone) throws IOException {
         List<FetchedBatch> batches;
         try {
-            batches = fetch(fromOffset);
+            batches = leaders.fetch(partition, fromOffset, moment);
         } catch (LeaderReads.LargeBatchException e) {
             // Where the batch ends is not known.
             skip(fromOffset, fromOffset + 1, String.valueOf(e.getMessage()));
@@ -179,7 +177,7 @@ final class PartitionScan {
         long first = endOffset - offsets;
         List<FetchedBatch> batches;
         try {
-            batches = fetch(first);
+            batches = leaders.fetch(partition, first, moment);
         } catch (LeaderReads.LargeBatchException e) {
             if (offsets == 1) {
                 skip(first, endOffset, String.valueOf(e.getMessage()));
@@ -208,12 +206,6 @@ final class PartitionScan {
         }
         double growth = Math.min(MAX_GROWTH, 0.8 * LeaderReads.FETCH_BYTES / (fetchedBytes - bytesBefore));
         window = (int) Math.max(1, (endBefore - endOffset) * growth);
-    }
-
-    private List<FetchedBatch> fetch(long offset) throws IOException {
-        List<FetchedBatch> batches = leaders.fetch(partition, offset, moment);
-        fetchedEndOffset = batches.get(batches.size() - 1).endOffset();
-        return batches;
     }
 
     private void scanBackward(FetchedBatch batch, long begin, List<FoundRecord> found) {
@@ -245,7 +237,7 @@ final class PartitionScan {
                             match,
                             batch.outcome(),
                             batch.header().producerId(),
-                            Math.min(fetchedEndOffset, moment.highWatermark()))));
+                            batch.unmarkedEndOffset())));
         } catch (IOException | RuntimeException e) {
             skip(begin, end, Phrases.cut(String.valueOf(e.getMessage())));
         }

@@ -82,7 +82,7 @@ public final class RecordSearches implements AutoCloseable {
         return submit(
                 isGone,
                 isLate -> ShownRecord.of(
-                        read(topic, partition, offset, WHOLE, step -> step.run(markers, isLate)),
+                        read(topic, partition, offset, WHOLE, step -> step.runWithoutPostponing(markers, isLate)),
                         RecordQuery.Matching.SHOWN));
     }
 

@@ -1,5 +1,6 @@
 package io.highwater.console.records;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.highwater.console.view.Coverage;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param left how many offsets remain, without those of the uncounted partitions
  * @param uncounted how many partitions have not been reached in any step, so that their size is unknown
  * @param note why an offset that was asked for gives no records in some partitions; null if there is no such reason
- * @param coverage of this step. Its last gaps are those of {@code skipped}, one for each
+ * @param coverage of this step
  */
 public record SearchReport(
         List<ShownRecord> records,
@@ -38,7 +39,19 @@ public record SearchReport(
     public record Waiting(int partition, String reason) {}
 
     /** Offsets that the search has passed without reading them; {@code endOffset} is exclusive. */
-    public record Skipped(int partition, long firstOffset, long endOffset, String reason) {}
+    public record Skipped(int partition, long firstOffset, long endOffset, String reason) {
+        /** As a gap of the coverage. */
+        @JsonProperty("text")
+        public String text() {
+            return String.format(
+                    Locale.ROOT,
+                    "Partition %d, offsets %,d to %,d are skipped: %s.",
+                    partition,
+                    firstOffset,
+                    endOffset - 1,
+                    reason);
+        }
+    }
 
     /**
      * What the parameters mean, in all steps. Both times are inclusive, and null if none was given.
@@ -71,14 +84,7 @@ public record SearchReport(
                                 .limit(MAX_NAMED)
                                 .map(each -> "Still to be read: " + named(each.getValue()) + ", because "
                                         + each.getKey() + "."),
-                        skipped.stream()
-                                .map(each -> String.format(
-                                        Locale.ROOT,
-                                        "Partition %d, offsets %,d to %,d are skipped: %s.",
-                                        each.partition,
-                                        each.firstOffset,
-                                        each.endOffset - 1,
-                                        each.reason)))
+                        skipped.stream().map(Skipped::text))
                 .toList();
     }
 

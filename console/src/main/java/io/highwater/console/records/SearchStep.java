@@ -32,6 +32,7 @@ final class SearchStep {
     private final Map<Integer, PartitionScan> scans = new LinkedHashMap<>();
     private final List<SearchReport.Waiting> waiting = new ArrayList<>();
     private final LeaderReads leaders;
+    private final boolean isFirst;
     private List<FoundRecord> found = List.of();
 
     /** How many partitions have had their turn. The others come first in the next step. */
@@ -46,6 +47,7 @@ final class SearchStep {
             RecordPreviews.Limits limits) {
         this.topic = topic;
         this.query = query;
+        this.isFirst = cursor == null;
         Map<Integer, Range> ranges = new LinkedHashMap<>();
         if (cursor != null) {
             cursor.ranges().forEach(each -> ranges.put(each.partition(), each));
@@ -88,8 +90,25 @@ final class SearchStep {
         return found;
     }
 
-    /** The same, but some outcomes may be unknown. */
+    /** The same, but a match whose marker cannot be reached now is returned with an unknown outcome. */
+    List<FoundRecord> runWithoutPostponing(KnownMarkers known, BooleanSupplier isLate) {
+        var markers = new MarkerSearch(leaders, known, isLate);
+        List<FoundRecord> matches = new ArrayList<>();
+        for (FoundRecord match : find(isLate)) {
+            try {
+                matches.add(withOutcome(match, markers));
+            } catch (IOException | KafkaException e) {
+                matches.add(match);
+            }
+        }
+        return matches;
+    }
+
+    /** The same, but looks for no markers. */
     List<FoundRecord> find(BooleanSupplier isLate) {
+        if (isFirst) {
+            fitAll(isLate);
+        }
         scans.forEach((partition, scan) -> {
             if (visited > 0 && isLate.getAsBoolean()) {
                 waiting.add(new SearchReport.Waiting(partition, "the time for one step was over"));
@@ -130,6 +149,20 @@ final class SearchStep {
                 beyondEnd(),
                 bounds(),
                 Coverage.of(wallMs, SearchReport.gaps(waiting, skipped)));
+    }
+
+    /** Before any is read, so that the moments of all leaders are close together. */
+    private void fitAll(BooleanSupplier isLate) {
+        for (PartitionScan scan : scans.values()) {
+            try {
+                scan.fitToLog();
+            } catch (IOException | KafkaException e) {
+                // The read meets the same failure, and reports it.
+            }
+            if (isLate.getAsBoolean()) {
+                return;
+            }
+        }
     }
 
     private SearchReport.Bounds bounds() {

@@ -1,6 +1,7 @@
 package io.highwater.console.records;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.highwater.broker.peer.FetchedBatch.Outcome;
 import io.highwater.coordination.history.Phrases;
 import io.highwater.storage.validation.RecordPreview;
@@ -62,6 +63,7 @@ public record ShownRecord(
             implements Part {}
 
     /** Whether a part or a header is left out. */
+    @JsonProperty("cut")
     public boolean lacksParts() {
         return headerCount > headers.size()
                 || Stream.concat(

@@ -48,6 +48,7 @@ final class MemoryLeaders implements LeaderReads.Sender {
 
     final List<Log> logs = new ArrayList<>();
     long fetchedBytes;
+    Runnable beforeFetch = () -> {};
 
     static final class Log {
         /** By their last offsets. */
@@ -166,6 +167,7 @@ final class MemoryLeaders implements LeaderReads.Sender {
 
     private ApiMessage fetch(int partition, FetchRequestData request, IntFunction<ByteBuffer> memory)
             throws IOException {
+        beforeFetch.run();
         Log log = logs.get(partition);
         long offset = request.topics().get(0).partitions().get(0).fetchOffset();
         if (offset == log.tooLargeAt) {

@@ -160,6 +160,51 @@ class SearchStepTest {
 
     @ParameterizedTest
     @CsvSource({"START", "END"})
+    void aTransactionThatEndsWhileOneLeaderIsReadIsOpenAtAllLeaders(Origin origin) {
+        Stream.generate(leaders::addPartition).limit(3).forEach(log -> log.appendInTransaction(1));
+        leaders.beforeFetch = () -> leaders.logs.stream()
+                .filter(log -> !log.open.isEmpty())
+                .forEach(log -> log.endTransaction(1, ControlRecordType.COMMIT));
+
+        assertThat(all(query(origin, "", Scope.ALL, 9), null))
+                .map(ShownRecord::transaction)
+                .containsExactly(Outcome.OPEN, Outcome.OPEN, Outcome.OPEN);
+    }
+
+    @Test
+    void noCursorChangesWhatAnotherReaderSees() {
+        Log log = leaders.addPartition();
+        log.batchesPerFetch = 1;
+        log.appendInTransaction(9);
+        for (ControlRecordType end : List.of(ControlRecordType.COMMIT, ControlRecordType.ABORT)) {
+            IntStream.range(0, 3).forEach(i -> log.appendInTransaction(1));
+            log.endTransaction(1, end);
+        }
+        RecordQuery query = query(Origin.START, "", Scope.ALL, 1);
+
+        for (long offset = 0; offset < log.end; offset++) {
+            for (long highWatermark = -1; highWatermark <= log.end + 1; highWatermark++) {
+                markers = new KnownMarkers();
+                var range = new SearchCursor.Range(0, offset, offset + 1, 1, new SearchCursor.Moment(0, highWatermark));
+                var unused = step(query, new SearchCursor(Uuid.ONE_UUID, 0, List.of(range)).toString());
+
+                assertThat(all(query, null))
+                        .map(ShownRecord::transaction)
+                        .as("after %s", range)
+                        .containsExactly(
+                                Outcome.OPEN,
+                                Outcome.COMMITTED,
+                                Outcome.COMMITTED,
+                                Outcome.COMMITTED,
+                                Outcome.ABORTED,
+                                Outcome.ABORTED,
+                                Outcome.ABORTED);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"START", "END"})
     void theMarkerOfALongTransactionIsLookedForOnce(Origin origin) {
         Log log = leaders.addPartition();
         log.batchesPerFetch = 10;

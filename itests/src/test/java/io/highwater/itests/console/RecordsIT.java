@@ -93,7 +93,7 @@ class RecordsIT {
                     {"partition":0,"offset":30,"timestamp":1234,"transactional":false,"transaction":null,
                      "key":{"text":"\\\\xffk\\\\u001b","bytes":3,"cut":false},
                      "value":{"text":"aTEXT","bytes":1000001,"cut":true},
-                     "headers":[{"key":{"text":"trace","bytes":5,"cut":false},"value":null}],"headerCount":1}
+                     "headers":[{"key":{"text":"trace","bytes":5,"cut":false},"value":null}],"headerCount":1,"cut":true}
                     """.replace("TEXT", "ü".repeat(511))));
             HttpResponse<String> saved = get(cluster, "/api/records/" + codec.name + "/0/30", null);
             assertThat(saved.body()).isEqualTo("a" + "ü".repeat(500_000));
@@ -145,6 +145,9 @@ class RecordsIT {
         for (String route : ROUTES) {
             String path = "/api/records/none" + route + (route.contains("?") ? "&" : "?") + "topicId=" + otherId;
             assertThat(get(cluster, path, null).statusCode()).as(path).isEqualTo(409);
+            var malformed = get(cluster, path.replace(otherId, "1"), null);
+            assertThat(malformed.statusCode()).as(path).isEqualTo(400);
+            assertThat(malformed.body()).contains("topicId is not the id of a topic");
         }
         String relative = "gzip?limit=1&from=time&since=1+h+ago&until=now&zone=utc";
         JsonObject first = search(cluster, relative);

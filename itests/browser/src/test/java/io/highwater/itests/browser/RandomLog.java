@@ -1,8 +1,11 @@
 package io.highwater.itests.browser;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.broker.boot.HighwaterMain;
 import io.highwater.testkit.HighwaterTestCluster;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -21,6 +24,7 @@ import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A topic with unordered timestamps, large records, and interleaved transactions that are committed, aborted or open. Many
@@ -87,8 +91,30 @@ final class RandomLog implements AutoCloseable {
 
     /** In the order of the logs. Waits for the markers, which are written after a commit has returned. */
     List<ConsumerRecord<byte[], byte[]>> consume(String isolation) {
+        return consume(topic, isolation, endOffsets);
+    }
+
+    /** Writes a saved file to a new topic with {@code produce --json}, and reads that. */
+    List<ConsumerRecord<byte[], byte[]>> replay(Path file) throws Exception {
+        String copy = topic + "-copy";
+        cluster.createTopic(copy, PARTITIONS, 1, Map.of("retention.ms", "-1"));
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                System.getProperty("java.class.path"),
+                HighwaterMain.class.getName()));
+        command.addAll(List.of("produce", copy, file.toString(), "--json", "-b", cluster.bootstrapServers()));
+        Process produce = new ProcessBuilder(command).redirectErrorStream(true).start();
+        String said = new String(produce.getInputStream().readAllBytes(), UTF_8);
+        assertThat(produce.waitFor()).as(said).isZero();
+        return consume(copy, "read_uncommitted", null);
+    }
+
+    /** Without offsets, up to the high watermarks. */
+    private List<ConsumerRecord<byte[], byte[]>> consume(String name, String isolation, long @Nullable [] offsets) {
         List<TopicPartition> partitions = IntStream.range(0, PARTITIONS)
-                .mapToObj(index -> new TopicPartition(topic, index))
+                .mapToObj(index -> new TopicPartition(name, index))
                 .toList();
         List<ConsumerRecord<byte[], byte[]>> all = new ArrayList<>();
         try (var consumer = new KafkaConsumer<>(
@@ -103,7 +129,12 @@ final class RandomLog implements AutoCloseable {
                 new ByteArrayDeserializer())) {
             consumer.assign(partitions);
             consumer.seekToBeginning(partitions);
-            while (partitions.stream().anyMatch(each -> consumer.position(each) < endOffsets[each.partition()])) {
+            long[] ends = offsets != null
+                    ? offsets
+                    : partitions.stream()
+                            .mapToLong(consumer.endOffsets(partitions)::get)
+                            .toArray();
+            while (partitions.stream().anyMatch(each -> consumer.position(each) < ends[each.partition()])) {
                 consumer.poll(Duration.ofMillis(100)).forEach(all::add);
             }
         }
