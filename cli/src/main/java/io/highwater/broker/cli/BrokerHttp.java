@@ -19,6 +19,7 @@ import java.net.ConnectException;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.MalformedURLException;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.URL;
@@ -139,9 +140,10 @@ final class BrokerHttp {
                             + " ssl.endpoint.identification.algorithm there accepts a certificate for another host"
                     : "; if the broker does not use TLS, --url begins with http://";
         }
-        return isEncrypted()
-                ? ""
-                : "; --url names a broker's HTTP port, not that for Kafka clients, and with TLS begins with https://";
+        return (failure instanceof SocketTimeoutException ? "; if the broker is frozen, ask another one" : "")
+                + (isEncrypted()
+                        ? ""
+                        : "; --url names a broker's HTTP port, not that for Kafka clients, and with TLS begins with https://");
     }
 
     private static boolean isRefusal(int status) {

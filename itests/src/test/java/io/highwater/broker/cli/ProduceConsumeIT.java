@@ -235,7 +235,7 @@ class ProduceConsumeIT {
         CommandRun run = run("produce TOPIC-to --json" + (option == null ? "" : " " + option), input.toString());
 
         assertThat(run.exitCode()).isZero();
-        assertThat(run.err()).matches(note == null ? "" : ".*" + note + ".*\\R");
+        assertThat(run.err()).matches(note == null ? "" : ".*" + note + ".*\\R" + (isKept ? "" : ".*tombstone.*\\R"));
         assertThat(places("-to")).containsExactlyInAnyOrderElementsOf(expected);
     }
 

@@ -198,6 +198,13 @@ public final class LineProducer {
         Integer partition = format.isJson()
                 ? placement.of(read, record.key(), (kind, remark) -> noteOnce(kind, line, remark))
                 : topic.partition();
+        if (partition == null && record.value() == null && record.key() != null && placement.hasChoice()) {
+            noteOnce(
+                    "tombstone",
+                    line,
+                    "a tombstone without a partition goes where Java's producer puts its key; it misses the key if"
+                            + " kcat or librdkafka wrote that");
+        }
         boolean isAlone = checkTimestamp(line, record);
         isAlone |= record.sizeBytes() > largestBytes || (record.key() == null && !hasSentKeyless);
         largestBytes = Math.max(largestBytes, record.sizeBytes());

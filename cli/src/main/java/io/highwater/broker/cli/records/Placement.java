@@ -83,6 +83,11 @@ final class Placement {
         return partition;
     }
 
+    /** Whether the producer has a choice that the user has not asked for. */
+    boolean hasChoice() {
+        return count > 1 && !repartitions;
+    }
+
     /** A dead letter that returns to its topic belongs where its record was. */
     private Origin origin(LineRecord record, BiConsumer<String, String> note) throws IOException {
         Origin original = Origin.ofDeadLetter(record.headers());
