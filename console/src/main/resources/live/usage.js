@@ -53,7 +53,7 @@ export function topicLine(topic, isComplete) {
     return 'size not known';
   }
   const parts = [count(topic.records, 'record'), `${bytes(topic.bytes)}, ${bytes(topic.replicatedBytes)} with replicas`];
-  if (topic.rates !== null) {
+  if (topic.rates !== null && topic.unknownPartitions === 0) {
     parts.push(`in ${rate(topic.rates.recordsIn)} records/s, ${bytes(topic.rates.bytesIn)}/s`, `out ${bytes(topic.rates.bytesOut)}/s`);
   }
   return `${isComplete && topic.unknownPartitions === 0 ? '' : 'at least '}${parts.join(' · ')}`;
