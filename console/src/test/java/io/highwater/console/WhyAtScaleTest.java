@@ -3,8 +3,11 @@ package io.highwater.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.broker.inspection.Cause;
+import io.highwater.broker.inspection.CommitProgress;
 import io.highwater.broker.inspection.Condition;
+import io.highwater.broker.inspection.GroupFacts;
 import io.highwater.broker.inspection.NodeFacts;
+import io.highwater.broker.inspection.PartitionName;
 import io.highwater.broker.inspection.journal.LostDeadLetters.Loss;
 import io.highwater.broker.inspection.journal.RefusalReport;
 import io.highwater.broker.observe.http.Json;
@@ -13,6 +16,7 @@ import io.highwater.console.why.WhyReport.Finding;
 import io.highwater.coordination.history.Phrases;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -327,6 +331,38 @@ class WhyAtScaleTest {
         assertThat(cluster.whyTopic("orders").impact())
                 .startsWith("Clients cannot write with acks=all to any of its 2,500 partitions");
         assertThat(cluster.why().coverage().complete()).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3000, true", "3003, true", "10500, true", "30003, false"})
+    void aTopicAndAGroupAreCheckedInAllTheirPartitionsUpToALimit(int partitions, boolean isComplete) {
+        AskedCluster cluster = new AskedCluster(3, partitions);
+        cluster.addGroup("wide", partitions, AskedCluster.RECORDS - 1);
+
+        assertThat(cluster.whyTopic("orders").coverage().complete()).isEqualTo(isComplete);
+        assertThat(cluster.whyGroup("wide").coverage().complete()).isEqualTo(isComplete);
+        assertThat(cluster.whyGroup("wide")
+                        .summary()
+                        .contains(String.format(Locale.ROOT, "and %,d records behind", partitions)))
+                .isEqualTo(isComplete);
+    }
+
+    /** The commit has stood for a minute. */
+    @ParameterizedTest
+    @CsvSource({"5, 1000, true", "5, 30000, true", "5, 50000, false", "5, 70000, false", "4, 1000, false"})
+    void aJobThatGoesOnCommittingTheSameOffsetIsStuck(long offset, long agoMs, boolean isTrouble) {
+        AskedCluster cluster = new AskedCluster(3);
+        cluster.addGroup("job", 1, 5);
+        var waiting = new CommitProgress.Mark(60_000, 5, 10);
+        var progress =
+                new CommitProgress(new PartitionName("orders", 0), waiting, waiting, null, null).after(offset, agoMs);
+        cluster.groups.replaceAll(each -> new GroupFacts.GroupDetails(
+                each.group(), List.of(), List.of(), null, List.of(), null, false, List.of(progress)));
+
+        for (WhyReport report : List.of(cluster.whyGroup("job"), cluster.why())) {
+            assertThat(report.findings().stream().anyMatch(WhyReport.Finding::trouble))
+                    .isEqualTo(isTrouble);
+        }
     }
 
     @Test

@@ -8,12 +8,21 @@ import org.jspecify.annotations.Nullable;
  * @param waiting the first check that found the latest commit with records behind it; null if the last one found none
  * @param earlier a check from up to a minute ago
  * @param pace null unless the commit has moved several times in a row, and its next move is not overdue
+ * @param repeatedAgoMs since a client has committed the offset of {@code waiting} again; null unless it just has
  */
 public record CommitProgress(
         PartitionName partition,
         @Nullable Mark waiting,
         Mark earlier,
-        @Nullable Pace pace) {
+        @Nullable Pace pace,
+        @Nullable Long repeatedAgoMs) {
+    /** The same after a commit of that offset. One from before the wait began is no repetition. */
+    public CommitProgress after(long offset, long agoMs) {
+        return waiting != null && waiting.offset == offset && agoMs < waiting.ageMs
+                ? new CommitProgress(partition, waiting, earlier, pace, agoMs)
+                : this;
+    }
+
     /** The committed offset, or -1 without one, and the high watermark, {@code ageMs} ago. */
     public record Mark(long ageMs, long offset, long highWatermark) {}
 

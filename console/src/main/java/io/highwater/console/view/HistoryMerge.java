@@ -193,7 +193,7 @@ final class HistoryMerge {
             } else if (points.stream().anyMatch(point -> point.values().isEmpty())) {
                 gaps.add("This group may be left out: a coordinator measures only its first " + History.MAX_GROUPS
                         + " groups by name, with " + CoordinatedGroups.MOST_OFFSETS + " offsets, in "
-                        + InspectionRequest.MOST_REPLICAS + " partitions of each leader.");
+                        + InspectionRequest.MOST_POSITIONS + " partitions of each leader.");
             }
         }
         if (brokers.values().stream().anyMatch(each -> each.history().moreMarks())) {

@@ -147,7 +147,7 @@ final class ContentFindings {
     }
 
     private String times() {
-        if (outlines.size() < leaders.size()) {
+        if (outlines.size() < Evidence.partitions(evidence.image(), topic).size()) {
             return " Not all leaders have said when it was written, and what they will delete.";
         }
         OptionalLong written = leaders.stream()

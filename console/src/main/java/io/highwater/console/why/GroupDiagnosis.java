@@ -434,6 +434,14 @@ final class GroupDiagnosis {
 
     private Finding withoutMembers() {
         if (!ProgressFindings.moves(evidence, details)) {
+            String repeated = ProgressFindings.repeated(evidence, details);
+            if (repeated != null) {
+                return new Finding(
+                        Cause.COMMIT_STALLED,
+                        true,
+                        null,
+                        "It has no members, but a client goes on committing the same offset. " + repeated);
+            }
             return Finding.fact(
                     Cause.NO_MEMBERS,
                     "It has no members, so nothing reads for it"

@@ -64,6 +64,9 @@ final class InquiryRun {
     /** An answer about the cluster has the lag of replicas in so many partitions. */
     private static final int MAX_UNDER_REPLICATED = 300;
 
+    /** For a topic or a group, a leader is asked so often if its partitions do not fit into one request. */
+    private static final int MAX_ROUNDS = InspectionRequest.MOST_POSITIONS / InspectionRequest.MOST_REPLICAS;
+
     private final Inquiry inquiry;
     private final Scope scope;
     private final @Nullable String name;
@@ -110,12 +113,13 @@ final class InquiryRun {
         CompletionStage<QuorumState> quorum = inquiry.quorum().get();
         return ask(Set.of(self), id -> firstQuestion(), this::onFacts)
                 .thenCompose(done -> ask(others(), id -> firstQuestion(), this::onFacts))
-                .thenCompose(done -> askReplicas(partitionsInQuestion(), groups()))
+                .thenCompose(
+                        done -> askReplicas(partitionsInQuestion(), groups(), scope == Scope.CLUSTER ? 1 : MAX_ROUNDS))
                 .thenCompose(done -> ask(
                         isTransactionOpen() ? allBrokers() : Set.of(),
                         id -> InspectionRequest.openTransactions(),
                         (id, answer) -> transactions.addAll(answer.transactions())))
-                .thenCompose(done -> askReplicas(withUnknownTransaction(), List.of()))
+                .thenCompose(done -> askReplicas(withUnknownTransaction(), List.of(), 1))
                 .thenCompose(done -> latest(quorum))
                 .thenApplyAsync(this::evidence, inquiry.merging());
     }
@@ -190,14 +194,20 @@ final class InquiryRun {
     }
 
     /** Leaders say how far their partitions are. Any replica may have a consumer. */
-    private CompletionStage<?> askReplicas(Collection<PartitionName> partitions, List<GroupDetails> groups) {
+    private CompletionStage<?> askReplicas(
+            Collection<PartitionName> partitions, List<GroupDetails> groups, int rounds) {
         Map<Integer, List<PartitionName>> led = new HashMap<>();
+        List<PartitionName> later = new ArrayList<>();
         for (PartitionName each : partitions) {
             PartitionView partition = image.partition(each.topic(), each.partition());
             if (partition != null
                     && partition.leader() != PartitionView.NO_LEADER
                     && !add(led, partition.leader(), each)) {
-                gap(partition.leader(), "leads more of these partitions than it looks at for one answer");
+                if (rounds > 1 && inquiry.wallClockMs().getAsLong() - startedMs < MAX_WAIT_MS / 2) {
+                    later.add(each);
+                } else {
+                    gap(partition.leader(), "leads more of these partitions than it looks at for one answer");
+                }
             }
         }
         Map<Integer, List<PartitionName>> watched = new HashMap<>();
@@ -210,16 +220,19 @@ final class InquiryRun {
         Set<Integer> brokers = new TreeSet<>(led.keySet());
         brokers.addAll(watched.keySet());
         return ask(
-                brokers,
-                id -> {
-                    InspectionRequest states = InspectionRequest.replicas(led.getOrDefault(id, List.of()));
-                    List<PartitionName> names = watched.getOrDefault(id, List.of());
-                    boolean wantsOutlines = scope == Scope.TOPIC || scope == Scope.GROUP;
-                    return names.isEmpty() && !wantsOutlines
-                            ? states
-                            : states.with(new NodeQuery(false, false, names, false, wantsOutlines));
-                },
-                (id, answer) -> onReplicas(id, led.getOrDefault(id, List.of()), answer));
+                        brokers,
+                        id -> {
+                            InspectionRequest states = InspectionRequest.replicas(led.getOrDefault(id, List.of()));
+                            List<PartitionName> names = watched.getOrDefault(id, List.of());
+                            boolean wantsOutlines = scope == Scope.TOPIC || scope == Scope.GROUP;
+                            return names.isEmpty() && !wantsOutlines
+                                    ? states
+                                    : states.with(new NodeQuery(false, false, names, false, wantsOutlines));
+                        },
+                        (id, answer) -> onReplicas(id, led.getOrDefault(id, List.of()), answer))
+                .thenCompose(done -> later.isEmpty()
+                        ? CompletableFuture.completedFuture(null)
+                        : askReplicas(later, List.of(), rounds - 1).thenRun(() -> {}));
     }
 
     private Set<PartitionName> partitionsInQuestion() {

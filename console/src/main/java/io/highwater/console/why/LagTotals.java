@@ -41,7 +41,7 @@ record LagTotals(Map<String, Long> byGroup, boolean isCut) {
             }
         }
         return new LagTotals(
-                lags, hasMore || (lags.size() < groups.size() && ranges.size() >= InspectionRequest.MOST_REPLICAS));
+                lags, hasMore || (lags.size() < groups.size() && ranges.size() >= InspectionRequest.MOST_POSITIONS));
     }
 
     /** -1 if it is not known. */

@@ -61,7 +61,7 @@ final class LeaderNeeds {
         }
         int leader = partition.leader();
         Set<PartitionName> names = led.computeIfAbsent(leader, id -> new TreeSet<>());
-        if (!canBeAsked.test(leader) || (names.size() >= InspectionRequest.MOST_REPLICAS && !names.contains(name))) {
+        if (!canBeAsked.test(leader) || (names.size() >= InspectionRequest.MOST_POSITIONS && !names.contains(name))) {
             isCut = true;
             return;
         }

@@ -219,6 +219,18 @@ final class ProgressFindings {
                 .toList();
     }
 
+    /** A sentence about a commit that a client has gone on repeating while records waited; null if there is none. */
+    static @Nullable String repeated(Evidence evidence, GroupDetails details) {
+        return new ProgressFindings(evidence, details)
+                .places.stream()
+                        .filter(place -> place.progress != null
+                                && place.progress.repeatedAgoMs() != null
+                                && stalledMs(place) - place.progress.repeatedAgoMs() >= STALLED_MS)
+                        .findFirst()
+                        .map(place -> standing(place, Objects.requireNonNull(place.stalledSince())))
+                        .orElse(null);
+    }
+
     /** A sentence about a commit behind which records have waited for so long; null if there is none. */
     static @Nullable String standingFor(long ms, Evidence evidence, GroupDetails details) {
         List<Place> places = new ProgressFindings(evidence, details).places;

@@ -191,7 +191,7 @@ class GroupSurveyTest {
         committed.keySet().retainAll(Set.of(4));
         check();
         CommitProgress.Mark since = new CommitProgress.Mark(30_000, 6, 10);
-        progress.add(new CommitProgress(new PartitionName("orders", 4), since, since, null));
+        progress.add(new CommitProgress(new PartitionName("orders", 4), since, since, null, null));
 
         check();
 

@@ -88,7 +88,7 @@ class ShareWorkersTest {
         for (PartitionName name : names) {
             Work here = work.get(name.partition());
             committed.add(new CoordinatedGroup.Committed(name.topic(), name.partition(), here == Work.MOVES ? 50 : 0));
-            progress.add(new CommitProgress(name, before, before, null));
+            progress.add(new CommitProgress(name, before, before, null, null));
             if (here == Work.HELD) {
                 unfinished.add(new UnfinishedRecord("g", name, 0, "ACQUIRED", 1, "1", MINUTE_MS, false, 0));
             } else if (here == Work.LEFT) {

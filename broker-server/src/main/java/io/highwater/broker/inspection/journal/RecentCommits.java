@@ -2,6 +2,7 @@ package io.highwater.broker.inspection.journal;
 
 import io.highwater.coordination.history.Phrases;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -69,6 +70,17 @@ public final class RecentCommits {
     /** Drops the commits of a deleted topic, which would otherwise count toward the capacity. */
     public synchronized void forget(Uuid topicId) {
         commits.keySet().removeIf(key -> key.partition.topicId().equals(topicId));
+    }
+
+    /** The commits from that time on, by the id of their group as {@link Phrases#cut} gives it. */
+    public synchronized Map<String, List<Commit>> since(long wallMs) {
+        Map<String, List<Commit>> found = new HashMap<>();
+        commits.forEach((key, commit) -> {
+            if (commit.act.wallMs() >= wallMs) {
+                found.computeIfAbsent(key.group, first -> new ArrayList<>()).add(commit);
+            }
+        });
+        return found;
     }
 
     /** The oldest first. */

@@ -138,7 +138,8 @@ public final class CommitMarks {
                         partition,
                         waiting == null ? null : waiting.report(nowMs),
                         marks.older.report(nowMs),
-                        pace(marks, nowMs)));
+                        pace(marks, nowMs),
+                        null));
             }
         });
         return progress;

@@ -1,5 +1,6 @@
 package io.highwater.broker.observe.status;
 
+import io.highwater.broker.inspection.CommitProgress;
 import io.highwater.broker.inspection.CoordinatedGroup;
 import io.highwater.broker.inspection.GroupEventReport;
 import io.highwater.broker.inspection.GroupFacts;
@@ -7,6 +8,7 @@ import io.highwater.broker.inspection.GroupFacts.GroupDetails;
 import io.highwater.broker.inspection.GroupMember;
 import io.highwater.broker.inspection.GroupQuery;
 import io.highwater.broker.inspection.Note;
+import io.highwater.broker.inspection.PartitionName;
 import io.highwater.broker.inspection.UnfinishedRecord;
 import io.highwater.broker.inspection.journal.MissedRead;
 import io.highwater.broker.inspection.journal.OffsetAnswer;
@@ -19,7 +21,9 @@ import io.highwater.coordination.history.GroupHistory;
 import io.highwater.coordination.history.GroupProgress;
 import io.highwater.coordination.history.MemberName;
 import io.highwater.coordination.history.Phrases;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -32,6 +36,9 @@ final class GroupFactSource {
 
     private static final int MAX_HOLD_UPS = 3;
     private static final int MAX_UNFINISHED = 1_000;
+
+    /** A job that has not committed for so long may have ended. */
+    private static final long REPEATED_WITHIN_MS = 60_000;
 
     private final CoordinatedGroups groups;
     private final GroupHistory history;
@@ -61,9 +68,13 @@ final class GroupFactSource {
         }
         return groups.matching(id -> query.group() == null || query.group().equals(id))
                 .thenApply(listing -> {
+                    long nowMs = System.currentTimeMillis();
+                    var commits = traffic.commits().since(nowMs - REPEATED_WITHIN_MS);
                     List<GroupDetails> found = listing.groups().stream()
-                            .map(group ->
-                                    details(group, listing.pendingOffsets().contains(group.id())))
+                            .map(group -> details(
+                                    group,
+                                    listing.pendingOffsets().contains(group.id()),
+                                    progress(group, commits.getOrDefault(Phrases.cut(group.id()), List.of()), nowMs)))
                             .filter(group -> query.topic() == null || reads(group, query.topic()))
                             .toList();
                     return facts(query, listing.isReady(), listing.isCut(), found);
@@ -124,11 +135,24 @@ final class GroupFactSource {
                         .anyMatch(committed -> committed.topic().equals(topic));
     }
 
-    private GroupDetails details(CoordinatedGroup group, boolean hasPendingOffsets) {
+    private List<CommitProgress> progress(CoordinatedGroup group, List<RecentCommits.Commit> commits, long nowMs) {
+        Map<PartitionName, RecentCommits.Commit> byName = new HashMap<>();
+        commits.forEach(each -> byName.put(
+                new PartitionName(each.partition().topic(), each.partition().partition()), each));
+        return marks.of(group.id()).stream()
+                .map(each -> {
+                    RecentCommits.Commit last = byName.get(each.partition());
+                    return last == null
+                            ? each
+                            : each.after(last.offset(), nowMs - last.act().wallMs());
+                })
+                .toList();
+    }
+
+    private GroupDetails details(CoordinatedGroup group, boolean hasPendingOffsets, List<CommitProgress> progress) {
         GroupProgress now = history.progress(group.id());
         if (now == null) {
-            return new GroupDetails(
-                    group, List.of(), List.of(), null, List.of(), null, hasPendingOffsets, marks.of(group.id()));
+            return new GroupDetails(group, List.of(), List.of(), null, List.of(), null, hasPendingOffsets, progress);
         }
         GroupEvent rebalance = now.rebalance();
         return new GroupDetails(
@@ -143,7 +167,7 @@ final class GroupFactSource {
                 now.status(),
                 // A partition's first commit is not among the offsets of the group while it is pending.
                 hasPendingOffsets || history.hasUnstableOffsets(group.id()),
-                marks.of(group.id()),
+                progress,
                 now.refusedWith() == null ? null : now.refusedWith().name());
     }
 
