@@ -67,7 +67,8 @@ const TIMEOUT_MS = 35_000;
 let hearing = new AbortController();
 
 /**
- * While the broker is silent, requests fail at once, except commands and those with a signal of their own.
+ * While the broker is silent, requests fail at once, except commands, those for records, which a save needs,
+ * and those with a signal of their own.
  * @param {boolean} isSilent
  */
 export function setSilent(isSilent) {
@@ -109,7 +110,8 @@ async function request(path, { timeoutMs = TIMEOUT_MS, signal, ...options }, rea
   const fail = (otherwise) => {
     throw new Error(timeout.aborted ? `the broker has not answered in ${timeoutMs / 1000} s` : otherwise);
   };
-  const response = await fetch(path, { cache: 'no-store', ...options, signal: AbortSignal.any([timeout, ...(options.method ? [] : [signal ?? hearing.signal])]) })
+  const stop = signal ?? (options.method || path.startsWith('/api/records/') ? timeout : hearing.signal);
+  const response = await fetch(path, { cache: 'no-store', ...options, signal: AbortSignal.any([timeout, stop]) })
     .catch(() => fail('the broker does not answer'));
   if (!response.ok) {
     /** @type {{error?: string}} */

@@ -14,6 +14,9 @@ const QUIET_MS = 6000;
 const OLDER = 'Older events are not listed.';
 
 const oldestFirst = (a, b) => a.wallMs - b.wallMs;
+/** Each broker records the loss of a leader, and their reports can come in different answers. */
+const isLoss = (event) => event.kind === 'OFFLINE';
+const lossOf = (event) => `${event.topic}:${event.partition}:${event.leaderEpoch}`;
 
 /** Planned and ordinary steps get kinds of their own, which are not shown as trouble. */
 function shownKind(event) {
@@ -68,15 +71,20 @@ export class Events {
     }
   }
 
-  add({ events, coverage }) {
+  add({ events, more, coverage }) {
+    // The first answer has the newest events, and the others go forward.
+    this.#lacksOlder ||= more && this.#coverage === undefined;
     this.#coverage = coverage;
-    this.#lacksOlder ||= coverage.gaps.includes(OLDER);
     this.#keep(events);
     this.#placeholder();
   }
 
   #keep(events) {
+    const firstToSee = new Map(this.#kept.filter(isLoss).map((event) => [lossOf(event), event.broker]));
     const fresh = events.filter((event) => {
+      if (isLoss(event) && (firstToSee.get(lossOf(event)) ?? event.broker) !== event.broker) {
+        return false;
+      }
       const id = `${event.broker}:${event.number}:${event.wallMs}`;
       const isNew = !this.#seen.has(id);
       this.#seen.add(id);

@@ -8,12 +8,15 @@ import { Poll } from './poll.js';
 import { number } from './words.js';
 
 const PERIOD_MS = 3000;
+/** While only the count is shown. */
+const COUNT_PERIOD_MS = 30_000;
 
 /** The list while it is on screen, and otherwise only the count on its tab. */
 export class Findings {
   #filter = byId('findings-filter');
-  #poll = new Poll((report, failure) => this.#show(report, failure), () => PERIOD_MS);
+  #poll = new Poll((report, failure) => this.#show(report, failure), () => (this.#isOpen || this.#hasFailed ? PERIOD_MS : COUNT_PERIOD_MS));
   #isOpen = false;
+  #hasFailed = false;
 
   constructor() {
     this.#filter.addEventListener('input', () => {
@@ -41,6 +44,7 @@ export class Findings {
   }
 
   #show(report, failure) {
+    this.#hasFailed = failure !== null;
     const badge = byId('findings-count');
     badge.hidden = !failure && report.warnings === 0;
     say(badge, failure ? '?' : number(report.warnings));

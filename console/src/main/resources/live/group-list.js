@@ -28,7 +28,7 @@ export const GROUP_COLUMNS = [
 
 /** @param {Group} group */
 export function lagOf(group) {
-  if (group.partitions.every((each) => each.lag === null)) {
+  if (group.lag < 0 || group.partitions.every((each) => each.lag === null)) {
     return UNKNOWN;
   }
   return `${group.uncommitted > 0 || group.partitions.some((each) => each.lag === null) ? 'at least ' : ''}${number(group.lag)}`;

@@ -106,11 +106,14 @@ export class Stream {
       if (done || this.#abort !== abort) {
         return;
       }
-      this.#failures = 0;
-      setSilent(false);
-      this.#onState({ state: 'live' });
       const blocks = (rest + decoder.decode(value, { stream: true })).split('\n\n');
       rest = blocks.pop();
+      // "retry" is written when the stream opens, also by a broker that can answer nothing.
+      if (blocks.some((block) => !block.startsWith('retry:'))) {
+        this.#failures = 0;
+        setSilent(false);
+        this.#onState({ state: 'live' });
+      }
       blocks.forEach((block) => this.#take(block));
     }
   }

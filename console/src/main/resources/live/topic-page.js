@@ -81,7 +81,7 @@ export class TopicPage {
     const readers = (report?.groups ?? []).filter((group) => topicsOf(group).includes(this.#name)).map((group) => {
       const partitions = group.partitions.filter((each) => each.topic === this.#name);
       return { ...group, partitions, uncommitted: Math.min(group.uncommitted, partitionCount - partitions.length),
-        lag: partitions.reduce((sum, each) => sum + (each.lag ?? 0), 0) };
+        lag: group.lag < 0 ? -1 : partitions.reduce((sum, each) => sum + (each.lag ?? 0), 0) };
     });
     this.#groups.show(readers, noGroup(this.#known, 'No group reads this topic.'));
     showCoverage(byId('topic-groups-note'), [report?.coverage]);

@@ -63,8 +63,9 @@ final class IsrWatch implements ImageListener {
         logged.forEach((text, partitions) -> LOG.info("{} {}", names(partitions), text));
     }
 
+    /** On each broker, because any other one may be dead. */
     private void noteIfOffline(int formerLeader, PartitionView after, ClusterImage image) {
-        if (after.leader() == PartitionView.NO_LEADER && countsHere(after, image)) {
+        if (after.leader() == PartitionView.NO_LEADER) {
             Removal cause = cause(formerLeader, after, image);
             String text = "It has no leader, so clients can neither write nor read"
                     + (cause == null ? "" : ": " + cause.text());

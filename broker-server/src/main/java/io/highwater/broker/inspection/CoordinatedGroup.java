@@ -12,9 +12,27 @@ import org.jspecify.annotations.Nullable;
  * @param members how many, -1 if that is not known
  * @param committed what it has committed
  * @param assigned all members with their partitions; none if they did not fit into the answer, or were not wanted
+ * @param offsetsUnknown whether offsets could not be read, so that {@code committed} lacks some or all
  */
 public record CoordinatedGroup(
-        String id, String type, String state, int members, List<Committed> committed, List<AssignedMember> assigned) {
+        String id,
+        String type,
+        String state,
+        int members,
+        List<Committed> committed,
+        List<AssignedMember> assigned,
+        boolean offsetsUnknown) {
+
+    /** One whose offsets were read. */
+    public CoordinatedGroup(
+            String id,
+            String type,
+            String state,
+            int members,
+            List<Committed> committed,
+            List<AssignedMember> assigned) {
+        this(id, type, state, members, committed, assigned, false);
+    }
 
     /**
      * How far a group has come in a partition. {@link LogRange#lagOf} gives its lag.

@@ -1,6 +1,7 @@
 package io.highwater.broker.inspection;
 
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param groupFacts what is wanted about why groups rebalance or stand still; null for nothing
  * @param node what is wanted about the broker itself; null for nothing
  * @param groupsAfter with {@code groups}: only those whose ids sort after this one; null for the first ones
+ * @param groupNames with {@code groups}: only those with these names; null for all
  */
 public record InspectionRequest(
         List<PartitionName> replicas,
@@ -27,7 +29,8 @@ public record InspectionRequest(
         boolean acks,
         @Nullable GroupQuery groupFacts,
         @Nullable NodeQuery node,
-        @Nullable String groupsAfter) {
+        @Nullable String groupsAfter,
+        @Nullable GroupNames groupNames) {
     /** More in one request are cut off. */
     public static final int MOST_REPLICAS = 1_000;
 
@@ -49,7 +52,7 @@ public record InspectionRequest(
             boolean acks,
             @Nullable GroupQuery groupFacts,
             @Nullable NodeQuery node) {
-        this(replicas, positions, events, isrChanges, groups, transactions, acks, groupFacts, node, null);
+        this(replicas, positions, events, isrChanges, groups, transactions, acks, groupFacts, node, null, null);
     }
 
     /** Without a question about the broker itself. */
@@ -96,10 +99,39 @@ public record InspectionRequest(
         }
     }
 
+    /**
+     * Which groups are wanted.
+     *
+     * @param id only this one; null for any
+     * @param part of the id, in lower case; null for any
+     */
+    public record GroupNames(@Nullable String id, @Nullable String part) {}
+
+    /** Whether the group with this id is asked for. */
+    public boolean wantsGroup(String id) {
+        if (groupsAfter != null && id.compareTo(groupsAfter) <= 0) {
+            return false;
+        }
+        return groupNames == null
+                || ((groupNames.id == null || groupNames.id.equals(id))
+                        && (groupNames.part == null
+                                || id.toLowerCase(Locale.ROOT).contains(groupNames.part)));
+    }
+
     /** The same with a question about the broker itself. */
     public InspectionRequest with(NodeQuery query) {
         return new InspectionRequest(
-                replicas, positions, events, isrChanges, groups, transactions, acks, groupFacts, query, groupsAfter);
+                replicas,
+                positions,
+                events,
+                isrChanges,
+                groups,
+                transactions,
+                acks,
+                groupFacts,
+                query,
+                groupsAfter,
+                groupNames);
     }
 
     /** Asks for the state of replicas. */
@@ -123,8 +155,8 @@ public record InspectionRequest(
     }
 
     /** Asks for the groups that it coordinates: those after this id, or with null the first ones. */
-    public static InspectionRequest coordinatedGroups(@Nullable String after) {
-        return new InspectionRequest(List.of(), List.of(), null, null, true, false, false, null, null, after);
+    public static InspectionRequest coordinatedGroups(@Nullable String after, @Nullable GroupNames names) {
+        return new InspectionRequest(List.of(), List.of(), null, null, true, false, false, null, null, after, names);
     }
 
     /** Asks why groups rebalance or stand still. */

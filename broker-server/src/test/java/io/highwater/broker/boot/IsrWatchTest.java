@@ -112,6 +112,17 @@ class IsrWatchTest {
                         "It has no leader, so clients can neither write nor read: the controller has fenced broker 3");
     }
 
+    @Test
+    void eachBrokerRecordsTheLossOfALeader() {
+        new IsrWatch(2, journal, history, metrics.replicas().isrChanges())
+                .onChange(change(true, partition(3, List.of(3), 4), partition(PartitionView.NO_LEADER, List.of(), 5)));
+
+        assertThat(journal.newest(Journal.CAPACITY, any -> true))
+                .extracting(JournalEntry::kind)
+                .containsExactly(JournalEntry.Kind.OFFLINE);
+        assertThat(counted()).isEmpty();
+    }
+
     private List<String> counted() {
         try (metrics) {
             return TestMetrics.scrape(metrics)

@@ -5,6 +5,7 @@ import io.highwater.broker.config.TopicSettings;
 import io.highwater.broker.inspection.EventFilter;
 import io.highwater.broker.inspection.EventPage;
 import io.highwater.broker.inspection.InspectionRequest;
+import io.highwater.broker.inspection.InspectionRequest.GroupNames;
 import io.highwater.broker.inspection.InspectionRequest.Position;
 import io.highwater.broker.inspection.InspectionResponse;
 import io.highwater.broker.inspection.InspectionResponse.ReplicaAnswer;
@@ -69,6 +70,10 @@ public final class ClusterView {
     private final Shared<Covered<TransactionsReport>> transactions = new Shared<>();
     private final Shared<Covered<UsageReport>> usage =
             new Shared<>(System::nanoTime, all -> all.body().topics().size());
+    private final Shared<Covered<LintReport>> lint =
+            new Shared<>(System::nanoTime, all -> all.body().findings().size());
+    private final SelectionCache<List<TopicState>> selectedTopics = new SelectionCache<>();
+    private final SelectionCache<CompletionStage<Covered<GroupsReport>>> selectedGroups = new SelectionCache<>();
     private final UsageMeter meter = new UsageMeter();
     private final SummaryCache summaries = new SummaryCache();
     private final RecentReports reports = new RecentReports(this::reportsOn);
@@ -104,12 +109,17 @@ public final class ClusterView {
                 : CompletableFuture.completedFuture(Map.of());
         return summary().thenCombine(sizes, (summary, used) -> {
             ClusterReport all = summary.report();
-            List<TopicState> selected = TopicLists.select(all.topics(), used, selection);
+            List<TopicState> selected = select(all, used, selection);
             ClusterReport listed = all.listing(selected);
             Gaps gaps =
                     new Gaps().metadata(all.controller()).cut(listed.topics().size(), selected.size(), "topics");
             return new Covered<>(listed, gaps.at(wallClockMs.getAsLong() - summary.ageMs()));
         });
+    }
+
+    private List<TopicState> select(ClusterReport all, Map<String, TopicUsage> used, Selection selection) {
+        Supplier<List<TopicState>> selecting = () -> TopicLists.select(all.topics(), used, selection);
+        return TopicLists.sortsByUsage(selection) ? selecting.get() : selectedTopics.get(all, selection, selecting);
     }
 
     private CompletionStage<SummaryCache.Aged> summary() {
@@ -262,7 +272,7 @@ public final class ClusterView {
                     pages.put(id, answer.events());
                 }
             });
-            EventsReport report = EventMerge.merge(pages, from, filter.limit(), forward);
+            EventsReport report = EventMerge.merge(pages, from, filter, forward);
             Gaps gaps = new Gaps()
                     .silent(requests.keySet(), pages.keySet(), "events may be missing")
                     .when(report.more(), forward ? "Later events follow." : "Older events are not listed.");
@@ -293,10 +303,29 @@ public final class ClusterView {
 
     /** The selected groups and how far they lag. */
     public CompletionStage<Covered<GroupsReport>> groups(Selection selection) {
-        return groups.get(this::askForGroups).thenApply(all -> GroupMerge.select(all, selection));
+        return groups.get(() -> askForGroups(null))
+                .thenCompose(all -> selectedGroups.get(all, selection, () -> selectGroups(all, selection)));
     }
 
-    private CompletionStage<Covered<GroupsReport>> askForGroups() {
+    /** If not all groups were read, the coordinators look for the wanted names. */
+    private CompletionStage<Covered<GroupsReport>> selectGroups(Covered<GroupsReport> all, Selection selection) {
+        if (!all.body().more()
+                || (selection.group() == null && selection.filter().isEmpty())) {
+            return CompletableFuture.completedFuture(GroupMerge.select(all, selection));
+        }
+        return askForGroups(new GroupNames(selection.group(), selection.filter()))
+                .thenApply(named -> {
+                    GroupsReport found = named.body();
+                    GroupsReport report = new GroupsReport(
+                            found.more(),
+                            found.complete(),
+                            Math.max(found.total(), all.body().total()),
+                            found.groups());
+                    return GroupMerge.select(new Covered<>(report, named.coverage()), selection);
+                });
+    }
+
+    private CompletionStage<Covered<GroupsReport>> askForGroups(@Nullable GroupNames names) {
         long askedMs = wallClockMs.getAsLong();
         ClusterImage now = image.get();
         Map<Integer, CompletionStage<GroupPages.@Nullable Read>> asked = new HashMap<>();
@@ -304,7 +333,7 @@ public final class ClusterView {
         for (int id : brokers) {
             asked.put(
                     id,
-                    new GroupPages(request -> ask(now, id, request), brokers.size(), merging)
+                    new GroupPages(request -> ask(now, id, request), names, brokers.size(), System::nanoTime, merging)
                             .read()
                             .thenApply(read -> read));
         }
@@ -342,7 +371,7 @@ public final class ClusterView {
     public CompletionStage<Covered<UsageReport>> usage(Selection selection) {
         return allUsage().thenCombine(summary(), (all, summary) -> {
             Map<String, TopicUsage> used = TopicLists.byName(all.body());
-            List<TopicState> selected = TopicLists.select(summary.report().topics(), used, selection);
+            List<TopicState> selected = select(summary.report(), used, selection);
             ClusterReport listed = summary.report().listing(selected);
             List<TopicUsage> topics = listed.topics().stream()
                     .flatMap(topic -> Stream.ofNullable(used.get(topic.name())))
@@ -396,6 +425,19 @@ public final class ClusterView {
 
     /** What makes records less safe than they could be: at most {@code limit} findings whose topics match. */
     public CompletionStage<Covered<LintReport>> lint(Selection selection, int limit) {
+        return lint.get(this::allFindings).thenApply(all -> {
+            List<LintFinding> matching = all.body().findings().stream()
+                    .filter(each -> selection.matches(Objects.requireNonNullElse(each.topic(), "")))
+                    .toList();
+            List<LintFinding> listed = matching.stream().limit(limit).toList();
+            Gaps gaps = new Gaps().and(all.coverage()).cut(listed.size(), matching.size(), "findings");
+            return new Covered<>(
+                    new LintReport(all.body().warnings(), listed.size() < matching.size(), listed),
+                    gaps.at(all.coverage().wallMs()));
+        });
+    }
+
+    private CompletionStage<Covered<LintReport>> allFindings() {
         long askedMs = wallClockMs.getAsLong();
         return askAll(InspectionRequest.weakAcks()).thenApply(answers -> {
             Map<String, TopicAcks> acks = new TreeMap<>();
@@ -406,17 +448,12 @@ public final class ClusterView {
             answers.forEach((broker, answer) ->
                     answer.notLoaded().forEach(sentence -> findings.add(LintFinding.notLoaded(broker, sentence))));
             findings.addAll(new DurabilityLint(image.get(), settings, acks, wallClockMs.getAsLong()).findings());
-            List<LintFinding> matching = findings.stream()
-                    .filter(each -> selection.matches(Objects.requireNonNullElse(each.topic(), "")))
-                    .toList();
-            List<LintFinding> listed = matching.stream().limit(limit).toList();
             int warnings = (int) findings.stream()
                     .filter(each -> each.severity().equals("warning"))
                     .count();
             Gaps gaps = silent(answers.keySet(), "some producers and codecs are not checked")
-                    .metadata(controllerId.getAsInt())
-                    .cut(listed.size(), matching.size(), "findings");
-            return new Covered<>(new LintReport(warnings, listed.size() < matching.size(), listed), gaps.at(askedMs));
+                    .metadata(controllerId.getAsInt());
+            return new Covered<>(new LintReport(warnings, false, findings), gaps.at(askedMs));
         });
     }
 
@@ -456,7 +493,10 @@ public final class ClusterView {
         if (broker == null || !isAsked(broker)) {
             return CompletableFuture.completedFuture(null);
         }
-        // One that has just sent a page of groups is alive, and one late page would cost all that follow it.
-        return request.groupsAfter() == null ? peers.ask(broker, request) : peers.askPatiently(broker, request);
+        // Groups and sizes are long answers, which a busy broker may never give within the short wait.
+        boolean isLong = request.groups() || request.node() != null;
+        return isLong && peers.whySilent(broker) == null
+                ? peers.askPatiently(broker, request)
+                : peers.ask(broker, request);
     }
 }

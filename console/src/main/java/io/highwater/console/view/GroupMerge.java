@@ -88,6 +88,9 @@ final class GroupMerge {
         boolean isCut = byCoordinator.values().stream().anyMatch(GroupPages.Read::isCut);
         gaps.when(isCut, "Some groups or offsets are missing: a coordinator has more than are read.");
         gaps.when(
+                all.stream().anyMatch(group -> group.lag() < 0),
+                "Some lags are not known: the offsets of a group could not be read.");
+        gaps.when(
                 all.stream().flatMap(group -> group.partitions().stream()).anyMatch(each -> each.lag() == null),
                 "Some lags are not known: a leader is missing, or has not answered.");
         return new Covered<>(new GroupsReport(isCut, isComplete, all.size(), all), gaps.at(askedWallMs));
@@ -189,7 +192,7 @@ final class GroupMerge {
                 group.state(),
                 group.members(),
                 coordinator,
-                sum,
+                group.offsetsUnknown() ? -1 : sum,
                 uncommitted(group),
                 List.copyOf(partitions),
                 group.assigned());

@@ -51,12 +51,9 @@ final class HistoryMerge {
                 merge.points.isEmpty() ? askedWallMs : merge.points.get(0).wallMs();
         merge.events.removeIf(each -> each.wallMs() < startMs);
         merge.events.sort(Comparator.comparingLong(Event::wallMs));
+        Coverage coverage = merge.gaps(registered).at(askedWallMs);
         return new HistoryReport(
-                History.STEP_MS,
-                query.topicId(),
-                merge.points,
-                merge.events,
-                Coverage.of(askedWallMs, merge.gaps(registered)));
+                History.STEP_MS, query.topicId(), merge.points, merge.events, coverage.gaps(), coverage);
     }
 
     private void addPoint(long wallMs) {
@@ -176,29 +173,26 @@ final class HistoryMerge {
                 && (one.number() == other.number() || one.kind().equals(Mark.ELECTIONS));
     }
 
-    private List<String> gaps(Set<Integer> registered) {
-        List<String> gaps = new ArrayList<>();
-        List<String> silent = registered.stream()
-                .filter(id -> !brokers.containsKey(id))
-                .sorted()
-                .map(id -> "broker " + id)
-                .toList();
-        if (!silent.isEmpty()) {
-            gaps.add("No history came from " + String.join(", ", silent) + ".");
-        }
-        if (brokers.values().stream().anyMatch(each -> each.history().leftOut())) {
-            if (query.group() == null) {
-                gaps.add("A broker keeps only its " + History.MAX_TOPICS
-                        + " busiest topics, and this one was not always among them.");
-            } else if (points.stream().anyMatch(point -> point.values().isEmpty())) {
-                gaps.add("This group may be left out: a coordinator measures only its first " + History.MAX_GROUPS
-                        + " groups by name, with " + CoordinatedGroups.MOST_OFFSETS + " offsets, in "
-                        + InspectionRequest.MOST_POSITIONS + " partitions of each leader.");
-            }
-        }
-        if (brokers.values().stream().anyMatch(each -> each.history().moreMarks())) {
-            gaps.add("Only the last " + History.MAX_MARKS + " events are marked.");
-        }
-        return gaps;
+    private Gaps gaps(Set<Integer> registered) {
+        boolean isLeftOut =
+                brokers.values().stream().anyMatch(each -> each.history().leftOut());
+        return new Gaps()
+                .silent(registered, brokers.keySet(), "a part of the history may be missing")
+                .when(
+                        isLeftOut && query.group() == null,
+                        "A broker keeps only its " + History.MAX_TOPICS
+                                + " busiest topics, and this one was not always among them.")
+                .when(
+                        isLeftOut
+                                && query.group() != null
+                                && points.stream()
+                                        .anyMatch(point -> point.values().isEmpty()),
+                        "This group may be left out: a coordinator measures only its first " + History.MAX_GROUPS
+                                + " groups by name, with " + CoordinatedGroups.MOST_OFFSETS + " offsets, in "
+                                + InspectionRequest.MOST_POSITIONS + " partitions of each leader.")
+                .when(
+                        brokers.values().stream()
+                                .anyMatch(each -> each.history().moreMarks()),
+                        "Only the last " + History.MAX_MARKS + " events are marked.");
     }
 }

@@ -9,9 +9,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param topicId null unless it is about a topic
  * @param points one for each step, from the first one that a broker remembers
+ * @param gaps those of the coverage
  */
 public record HistoryReport(
-        long stepMs, @Nullable String topicId, List<Point> points, List<Event> marks, Coverage coverage) {
+        long stepMs,
+        @Nullable String topicId,
+        List<Point> points,
+        List<Event> marks,
+        List<String> gaps,
+        Coverage coverage) {
     /**
      * One step.
      *

@@ -6,8 +6,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -33,8 +31,6 @@ public record Selection(
 
     /** The columns of groups. */
     public static final List<String> GROUP_SORTS = List.of("name", "topics", "type", "state", "members", "lag");
-
-    private static final Pattern NUMBER = Pattern.compile("0*([0-9]+)");
 
     public Selection {
         filter = filter.toLowerCase(Locale.ROOT);
@@ -75,8 +71,24 @@ public record Selection(
 
     /** Without case, and with its length before each number, so that t2 precedes t10. */
     private static String keyOf(String name) {
-        return NUMBER.matcher(name.toLowerCase(Locale.ROOT))
-                .replaceAll(number ->
-                        Matcher.quoteReplacement("0" + (char) number.group(1).length() + number.group(1)));
+        String lower = name.toLowerCase(Locale.ROOT);
+        StringBuilder key = new StringBuilder();
+        int at = 0;
+        while (at < lower.length()) {
+            int end = at;
+            while (end < lower.length() && lower.charAt(end) >= '0' && lower.charAt(end) <= '9') {
+                end++;
+            }
+            if (end == at) {
+                key.append(lower.charAt(at++));
+                continue;
+            }
+            while (at < end - 1 && lower.charAt(at) == '0') {
+                at++;
+            }
+            key.append('0').append((char) (end - at)).append(lower, at, end);
+            at = end;
+        }
+        return key.toString();
     }
 }

@@ -3,6 +3,8 @@ package io.highwater.console.view;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.broker.config.TopicSettings;
+import io.highwater.broker.inspection.CoordinatedGroup;
+import io.highwater.broker.inspection.CoordinatedGroup.Committed;
 import io.highwater.broker.inspection.EventFilter;
 import io.highwater.broker.inspection.InspectionRequest;
 import io.highwater.broker.inspection.InspectionResponse;
@@ -24,6 +26,8 @@ import io.highwater.controlplane.PartitionView;
 import io.highwater.controlplane.TopicView;
 import io.highwater.replication.FollowerView;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -42,6 +46,9 @@ class ClusterViewTest {
     private static final PartitionName SECOND = new PartitionName("orders", 1);
 
     private final Set<Integer> silent = new HashSet<>();
+
+    /** By broker 2. */
+    private final List<CoordinatedGroup> coordinated = new ArrayList<>();
 
     /** By both brokers. */
     private final List<PartitionName> asked = new ArrayList<>();
@@ -235,6 +242,27 @@ class ClusterViewTest {
                         .containsPattern("\"coverage\":\\{\"complete\":false,\"wallMs\":5,\"gaps\":\\[.*broker 3"));
     }
 
+    @Test
+    void aGroupIsFoundByItsNameAmongMoreThanAreRead() {
+        List<Committed> offsets = Collections.nCopies(39, new Committed("orders", 0, 1));
+        for (int i = 0; i < 4_000; i++) {
+            coordinated.add(new CoordinatedGroup("g" + (1_000 + i), "classic", "Empty", 0, offsets, List.of()));
+        }
+        coordinated.add(new CoordinatedGroup("Warehouse", "classic", "Empty", 0, List.of(), List.of()));
+        coordinated.add(new CoordinatedGroup("warehouse", "classic", "Empty", 0, List.of(), List.of()));
+        coordinated.sort(Comparator.comparing(CoordinatedGroup::id));
+
+        assertThat(groups(new Selection("", null, null, "warehouse"))).containsExactly("warehouse");
+        assertThat(groups(new Selection("HOUSE", null, null, null))).containsExactly("Warehouse", "warehouse");
+    }
+
+    private List<String> groups(Selection selection) {
+        GroupsReport report =
+                view.groups(selection).toCompletableFuture().join().body();
+        assertThat(report.more()).isFalse();
+        return report.groups().stream().map(GroupsReport.GroupState::id).toList();
+    }
+
     private ClusterView viewOf(ClusterImage cluster) {
         return new ClusterView(
                 new BrokerStatus(1, "cluster", new Journal(() -> 5), new IsrHistory(() -> 5)),
@@ -288,7 +316,10 @@ class ClusterViewTest {
                 List.of(),
                 null,
                 List.of(),
-                List.of(),
+                coordinated.stream()
+                        .filter(each -> broker.id() == 2 && request.groups() && request.wantsGroup(each.id()))
+                        .limit(500)
+                        .toList(),
                 List.of(),
                 List.of(),
                 null,

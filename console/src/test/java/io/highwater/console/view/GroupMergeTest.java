@@ -20,7 +20,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -94,8 +96,29 @@ class GroupMergeTest {
                 .isEqualTo(new GroupPages.Read(groups(500, 1), true, true));
     }
 
+    @Test
+    void aSlowCoordinatorIsCut() {
+        AtomicLong nanos = new AtomicLong();
+
+        assertThat(read(groups(2_000, 1), true, () -> nanos.addAndGet(6_000_000_000L)))
+                .isEqualTo(new GroupPages.Read(groups(1_000, 1), true, true));
+    }
+
+    @Test
+    void offsetsThatCouldNotBeReadGiveNoLag() {
+        Covered<GroupsReport> answer =
+                merge(List.of(new CoordinatedGroup("g", "share", "Empty", 0, List.of(), List.of(), true)));
+
+        assertThat(answer.body().groups().get(0).lag()).isEqualTo(-1);
+        assertThat(answer.coverage().gaps()).singleElement().asString().contains("could not be read");
+    }
+
     /** From a coordinator with the limits of {@link CoordinatedGroups}. */
     private static GroupPages.Read read(List<CoordinatedGroup> all, boolean knowsPages) {
+        return read(all, knowsPages, () -> 0);
+    }
+
+    private static GroupPages.Read read(List<CoordinatedGroup> all, boolean knowsPages, LongSupplier clockNanos) {
         Function<InspectionRequest, CompletionStage<@Nullable InspectionResponse>> coordinator = request -> {
             String after = knowsPages ? Objects.requireNonNullElse(request.groupsAfter(), "") : "";
             List<CoordinatedGroup> page = new ArrayList<>();
@@ -112,7 +135,7 @@ class GroupMergeTest {
                     List.of(), List.of(), null, List.of(), page, List.of(), List.of(), null, List.of(), List.of(),
                     null));
         };
-        return new GroupPages(coordinator, 3, Runnable::run)
+        return new GroupPages(coordinator, null, 3, clockNanos, Runnable::run)
                 .read()
                 .toCompletableFuture()
                 .join();

@@ -63,7 +63,9 @@ class HistoryMergeTest {
 
         assertThat(report.points().subList(2, 5)).allMatch(each -> each.values().isEmpty());
         assertThat(report.points().get(5).values()).containsKey("recordsIn").doesNotContainKey("bytesOut");
-        assertThat(report.coverage().gaps()).containsExactly("No history came from broker 2.");
+        assertThat(report.gaps())
+                .isEqualTo(report.coverage().gaps())
+                .containsExactly("No answer came from broker 2, so a part of the history may be missing.");
     }
 
     @Test

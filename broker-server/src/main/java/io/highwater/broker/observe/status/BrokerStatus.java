@@ -197,10 +197,9 @@ public final class BrokerStatus {
         if (here == null || !(request.groups() || request.transactions())) {
             return CompletableFuture.completedFuture(own);
         }
-        String after = request.groupsAfter();
         CompletionStage<CoordinatedGroups.Listing> groups = request.groups()
                 ? here.groups
-                        .matching(id -> after == null || id.compareTo(after) > 0)
+                        .matching(request::wantsGroup)
                         .exceptionally(failure -> CoordinatedGroups.Listing.NOT_READY)
                 : CompletableFuture.completedFuture(CoordinatedGroups.Listing.NONE);
         CompletionStage<Optional<List<CoordinatedTransaction>>> transactions = request.transactions()

@@ -17,6 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseGroup;
 import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
@@ -128,7 +129,7 @@ public final class CoordinatedGroups {
                 .limit(mostGroups)
                 .toList();
         CompletableFuture<Map<String, GroupMembers.Members>> members = GroupMembers.of(groups, some);
-        List<CompletableFuture<List<Committed>>> offsets = some.stream()
+        List<CompletableFuture<Offsets>> offsets = some.stream()
                 .map(group -> group.groupType().equalsIgnoreCase(GroupMembers.SHARE)
                         ? startOffsets(group)
                         : offsets(group, pending).thenApply(CoordinatedGroups::committed))
@@ -140,14 +141,15 @@ public final class CoordinatedGroups {
     private List<CoordinatedGroup> put(
             List<ListedGroup> some,
             Map<String, GroupMembers.Members> members,
-            List<CompletableFuture<List<Committed>>> offsets) {
+            List<CompletableFuture<Offsets>> offsets) {
         List<CoordinatedGroup> told = new ArrayList<>();
         int left = mostOffsets;
         int roomForMembers = maxAssigned;
         for (int i = 0; i < some.size(); i++) {
             ListedGroup group = some.get(i);
+            Offsets read = offsets.get(i).join();
             List<Committed> committed =
-                    offsets.get(i).join().stream().distinct().limit(left).toList();
+                    read.committed().stream().distinct().limit(left).toList();
             left -= committed.size();
             GroupMembers.Members found = members.get(group.groupId());
             List<AssignedMember> assigned = new ArrayList<>();
@@ -160,7 +162,8 @@ public final class CoordinatedGroups {
                     group.groupState(),
                     found == null ? -1 : found.count(),
                     committed,
-                    roomForMembers < 0 ? List.of() : assigned));
+                    roomForMembers < 0 ? List.of() : assigned,
+                    !read.isWhole()));
         }
         return told;
     }
@@ -176,7 +179,12 @@ public final class CoordinatedGroups {
         return left;
     }
 
-    private static List<Committed> committed(OffsetFetchResponseGroup answer) {
+    /** What could be read of a group's offsets. */
+    record Offsets(List<Committed> committed, boolean isWhole) {
+        static final Offsets UNKNOWN = new Offsets(List.of(), false);
+    }
+
+    static Offsets committed(OffsetFetchResponseGroup answer) {
         List<Committed> committed = new ArrayList<>();
         for (OffsetFetchResponseTopics topic : answer.topics()) {
             for (OffsetFetchResponsePartitions partition : topic.partitions()) {
@@ -185,7 +193,32 @@ public final class CoordinatedGroups {
                 }
             }
         }
-        return committed;
+        return new Offsets(committed, isAnswer(answer.errorCode()));
+    }
+
+    static Offsets started(DescribeShareGroupOffsetsResponseGroup answer) {
+        List<Committed> committed = new ArrayList<>();
+        boolean isWhole = isAnswer(answer.errorCode());
+        for (var topic : answer.topics()) {
+            for (var partition : topic.partitions()) {
+                if (!isAnswer(partition.errorCode())) {
+                    isWhole = false;
+                } else if (partition.startOffset() >= 0) {
+                    Long lag = partition.lag() < 0 ? null : partition.lag();
+                    committed.add(
+                            new Committed(topic.topicName(), partition.partitionIndex(), partition.startOffset(), lag));
+                }
+            }
+        }
+        return new Offsets(committed, isWhole);
+    }
+
+    /** What has been deleted is known to have no offsets. */
+    private static boolean isAnswer(short errorCode) {
+        return switch (Errors.forCode(errorCode)) {
+            case NONE, GROUP_ID_NOT_FOUND, UNKNOWN_TOPIC_OR_PARTITION -> true;
+            default -> false;
+        };
     }
 
     private CompletableFuture<OffsetFetchResponseGroup> offsets(ListedGroup group, Set<String> pending) {
@@ -205,27 +238,19 @@ public final class CoordinatedGroups {
                     }
                     return groups.readOffsets(caller, all);
                 })
-                .exceptionally(failure -> new OffsetFetchResponseGroup().setGroupId(group.groupId()));
+                .exceptionally(failure -> late);
     }
 
     /** They are with the share coordinators, which may be other brokers. */
-    private CompletableFuture<List<Committed>> startOffsets(ListedGroup group) {
+    private CompletableFuture<Offsets> startOffsets(ListedGroup group) {
         DescribeShareGroupOffsetsRequestGroup all = new DescribeShareGroupOffsetsRequestGroup()
                 .setGroupId(group.groupId())
                 .setTopics(null);
         return groups.describeShareGroupOffsets(
                         caller(ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS, SHARE_OFFSETS_VERSION), all)
-                .thenApply(described -> described.topics().stream()
-                        .flatMap(topic -> topic.partitions().stream()
-                                .filter(partition -> partition.startOffset() >= 0)
-                                .map(partition -> new Committed(
-                                        topic.topicName(),
-                                        partition.partitionIndex(),
-                                        partition.startOffset(),
-                                        partition.lag() < 0 ? null : partition.lag())))
-                        .toList())
-                .completeOnTimeout(List.of(), offsetsTimeoutMs, TimeUnit.MILLISECONDS)
-                .exceptionally(failure -> List.of());
+                .thenApply(CoordinatedGroups::started)
+                .completeOnTimeout(Offsets.UNKNOWN, offsetsTimeoutMs, TimeUnit.MILLISECONDS)
+                .exceptionally(failure -> Offsets.UNKNOWN);
     }
 
     static GroupRequestContext caller(ApiKeys api, short version) {

@@ -80,7 +80,7 @@ class JsonTest {
     @Test
     void anOlderBrokersQuestionLacksWhatItDoesNotKnow() {
         assertThat(Json.read("{\"groups\":true,\"later\":[1]}", InspectionRequest.class))
-                .isEqualTo(InspectionRequest.coordinatedGroups(null));
+                .isEqualTo(InspectionRequest.coordinatedGroups(null, null));
     }
 
     @Test

@@ -51,7 +51,7 @@ class HistoryPageIT {
             assertThat(under).hasText(Pattern.compile("[1-9]"), SAMPLED);
             partitions = live.page().locator("#sum-under").textContent();
             assertThat(under).hasText(partitions, SAMPLED);
-            assertThat(live.page().locator("#cluster-history .gap")).containsText("No history came from broker 2.");
+            assertThat(live.page().locator("#cluster-history .gap")).containsText("No answer came from broker 2,");
         }
         cluster.broker(2).start();
 

@@ -87,10 +87,6 @@ class WholeClusterPageIT {
             TestBroker victim = cluster.leaderOf("__transaction_state", 0);
             TestBroker serving = cluster.broker(victim.id() % 3 + 1);
             fill(admin, victim.id(), serving.id());
-            for (int partition = 0; !ALL && partition < 3; partition++) {
-                // On a slow machine, another broker's hundreds of groups may always come too late.
-                cluster.moveLeader("__consumer_offsets", partition, serving.id());
-            }
             AdminFacts facts = AdminFacts.of(admin);
             assertThat(facts.transactions()).hasSize(TRANSACTIONS);
             assertThat(facts.lags()).hasSize(FILLING_GROUPS + 2);
