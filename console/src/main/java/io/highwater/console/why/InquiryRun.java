@@ -182,6 +182,8 @@ final class InquiryRun {
                             : "waits for its disk");
         } else if (known.more()) {
             gap(broker, "has more groups or offsets than it looks at for one answer");
+        } else if (known.groups().stream().anyMatch(each -> each.group().offsetsUnknown())) {
+            gap(broker, "could not read the offsets of a group");
         }
         NodeFacts node = answer.node();
         if (node != null) {
