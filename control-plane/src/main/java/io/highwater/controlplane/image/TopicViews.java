@@ -83,7 +83,7 @@ final class TopicViews {
                 partition.leaderRecoveryState == LeaderRecoveryState.RECOVERING);
     }
 
-    /** Equal lists of a topic are one object. That saves memory, and cache misses for whoever walks all partitions. */
+    /** Lets the partitions of a topic share equal lists, which saves memory and makes a pass over all of them faster. */
     private static final class SharedLists {
         private final Map<List<Integer>, List<Integer>> brokers = new HashMap<>();
         private final Map<List<Uuid>, List<Uuid>> directories = new HashMap<>();

@@ -107,7 +107,7 @@ public final class LineProducer {
                 var producer = new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
             List<PartitionInfo> partitions = producer.partitionsFor(topic.name());
             var unused = topic.among(partitions);
-            var placement = new Placement(
+            var partitioning = new Partitioning(
                     topic.name(), partitions.size(), topic.partition(), repartitions, topic::partitionsOf);
             long maxBytes = Long.parseLong(String.valueOf(settings.get(ProducerConfig.MAX_REQUEST_SIZE_CONFIG))
                     .strip());
@@ -122,7 +122,7 @@ public final class LineProducer {
                                 ? "all that you type is one record; Ctrl-D ends it"
                                 : "each line that you type is a record; Ctrl-C ends");
             }
-            Threads.create("highwater-input", () -> sendAll(input, maxBytes, placement, producer))
+            Threads.create("highwater-input", () -> sendAll(input, maxBytes, partitioning, producer))
                     .start();
             while (!end.await(Progress.INTERVAL_MS, TimeUnit.MILLISECONDS)) {
                 deliveries.show(progress);
@@ -154,7 +154,7 @@ public final class LineProducer {
     }
 
     private void sendAll(
-            WatchedInput input, long maxBytes, Placement placement, KafkaProducer<byte[], byte[]> producer) {
+            WatchedInput input, long maxBytes, Partitioning partitioning, KafkaProducer<byte[], byte[]> producer) {
         long number = 1;
         try {
             if (input.isWhole) { // one byte beyond the limit lets the producer refuse it
@@ -173,7 +173,7 @@ public final class LineProducer {
                     shell.note("a CR within a line ends a record too; --json and --whole can keep it in a value");
                 }
                 if (format.hasRecord(line)) {
-                    sendLine(number, format.read(line), placement, producer);
+                    sendLine(number, format.read(line), partitioning, producer);
                 }
                 number++;
             }
@@ -188,7 +188,7 @@ public final class LineProducer {
         }
     }
 
-    private void sendLine(long line, LineRecord read, Placement placement, KafkaProducer<byte[], byte[]> producer)
+    private void sendLine(long line, LineRecord read, Partitioning partitioning, KafkaProducer<byte[], byte[]> producer)
             throws IOException {
         if (read.isUncommitted()) {
             uncommitted.incrementAndGet();
@@ -196,9 +196,9 @@ public final class LineProducer {
         }
         LineRecord record = options.apply(read);
         Integer partition = format.isJson()
-                ? placement.of(read, record.key(), (kind, remark) -> noteOnce(kind, line, remark))
+                ? partitioning.of(read, record.key(), (kind, remark) -> noteOnce(kind, line, remark))
                 : topic.partition();
-        if (partition == null && record.value() == null && record.key() != null && placement.hasChoice()) {
+        if (partition == null && record.value() == null && record.key() != null && partitioning.hasChoice()) {
             noteOnce(
                     "tombstone",
                     line,

@@ -11,7 +11,7 @@ import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /** Chooses the partition for the record of each line, and says where that is not the one that the line names. */
-final class Placement {
+final class Partitioning {
     /** Of further topics in the lines, the number of partitions counts as unknown. */
     private static final int MAX_SOURCES = 100;
 
@@ -29,7 +29,8 @@ final class Placement {
      * @param chosen by {@code --partition}
      * @param countOf gives the number of partitions of another topic, or 0 if the cluster does not show such a topic
      */
-    Placement(String target, int count, @Nullable Integer chosen, boolean repartitions, ToIntFunction<String> countOf) {
+    Partitioning(
+            String target, int count, @Nullable Integer chosen, boolean repartitions, ToIntFunction<String> countOf) {
         this.target = target;
         this.count = count;
         this.chosen = chosen;
