@@ -5,6 +5,7 @@ import io.highwater.broker.cli.records.ReadRange;
 import io.highwater.broker.time.TimeReader;
 import java.time.DateTimeException;
 import java.time.Instant;
+import java.util.function.BiFunction;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 
 /** {@code highwater consume}. */
@@ -12,8 +13,12 @@ final class ConsumeCommand extends RecordsCommand {
     /** Bounds the memory, which holds so many offsets of each partition. */
     private static final int MAX_LAST = 10_000;
 
-    private final Option<Instant> from =
-            option("--from TIME", "begin at this time, or at start or end", ConsumeCommand::timeOf);
+    private final Option<Instant> from = option(
+            "--from TIME", "begin at this time, or at start or end", text -> timeOf("--from", text, TimeReader::begin));
+    private final Option<Instant> until = option(
+            "--until TIME",
+            "leave out records with a later timestamp; a group stops at the first of them in each partition",
+            text -> timeOf("--until", text, TimeReader::end));
     private final Option<String> offset = text(
                     "--offset NUMBER", "begin at this offset in each partition; a negative number counts from the end")
             .alias("-o");
@@ -54,6 +59,7 @@ final class ConsumeCommand extends RecordsCommand {
         exclude(from, offset, last, fromBeginning);
         exclude(offset, last, fromBeginning);
         exclude(last, fromBeginning);
+        exclude(until, follow, last);
         super.check();
         refuseIf(group.values().stream().anyMatch(String::isBlank), "--group needs a name");
         for (String at : offset.values()) {
@@ -67,13 +73,23 @@ final class ConsumeCommand extends RecordsCommand {
         if (!offset.or("0").matches("-?\\d+")) {
             from.add(offset.or("").replaceFirst("s?@", ""));
         }
+        Instant end = until.or(Instant.MAX);
+        refuseIf(
+                end.equals(Instant.MIN) || end.isBefore(from.or(Instant.MIN)),
+                "--until is before the time at which it begins");
     }
 
     @Override
     int run() throws WrongUsageException, InterruptedException {
         Long at = offset.isGiven() && !from.isGiven() ? Long.valueOf(offset.or("")) : null;
         ReadRange range = new ReadRange(
-                at, last.value(), from.value(), group.value(), follow.isGiven(), count.or(Long.MAX_VALUE));
+                at,
+                last.value(),
+                from.value(),
+                until.or(Instant.MAX),
+                group.value(),
+                follow.isGiven(),
+                count.or(Long.MAX_VALUE));
         return new LineConsumer(topic(ConsumerConfig.configNames(), group.isGiven()), format(), range, shell).run();
     }
 
@@ -82,16 +98,17 @@ final class ConsumeCommand extends RecordsCommand {
         return Long.parseLong(text);
     }
 
-    private static Instant timeOf(String text) throws WrongUsageException {
+    static Instant timeOf(String option, String text, BiFunction<TimeReader, String, Instant> reading)
+            throws WrongUsageException {
         try {
             return switch (text) {
                 case "start", "beginning", "earliest" -> Instant.MIN;
                 case "end", "latest" -> Instant.MAX;
-                default -> new TimeReader(null, Instant.now()).begin(text);
+                default -> reading.apply(new TimeReader(null, Instant.now()), text);
             };
         } catch (DateTimeException e) {
-            throw new WrongUsageException("--from: \"" + text + "\" " + e.getMessage()
-                    + (text.matches("\\d+") ? "; --offset takes an offset" : ""));
+            throw new WrongUsageException(option + ": \"" + text + "\" " + e.getMessage()
+                    + (text.matches("\\d+") && option.equals("--from") ? "; --offset takes an offset" : ""));
         }
     }
 }

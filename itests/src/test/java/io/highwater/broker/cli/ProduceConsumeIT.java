@@ -778,6 +778,27 @@ class ProduceConsumeIT {
 
     @Test
     @Tag("portable")
+    void bothEndsOfATimeRangeCountForEachRecordButAGroupSkipsNone() {
+        run(
+                "produce TOPIC --json",
+                IntStream.of(1, 3, 9, 2, 5, 6, 4)
+                        .mapToObj(each -> "{\"value\":\"%d\",\"timestamp\":170000000000%d}\n".formatted(each, each))
+                        .collect(Collectors.joining()));
+
+        assertThat(consume(" --from 1700000000003 --until 1700000000005")).isEqualTo("3\n5\n4\n");
+        assertThat(consume(" --from 1700000000005")).isEqualTo("9\n5\n6\n");
+        assertThat(consume(" --until 1700000000003 --offset 1 --count 2")).isEqualTo("3\n2\n");
+        assertThat(consume(" --group TOPIC --until 1700000000005")).isEqualTo("1\n3\n");
+        assertThat(consume(" --group TOPIC --until end")).isEqualTo("9\n2\n5\n6\n4\n");
+        for (String wrong : List.of("now --follow", "now --last 1", "start", "1700000000003 --from now")) {
+            assertThat(run("consume TOPIC --until " + wrong, "").exitCode())
+                    .as(wrong)
+                    .isEqualTo(2);
+        }
+    }
+
+    @Test
+    @Tag("portable")
     void fromBeginningLeavesTheOffsetsOfAGroupAlone() {
         run("produce TOPIC", "a\nb\n");
         consume(" --group TOPIC --from-beginning --max-messages 1");

@@ -149,7 +149,7 @@ public final class LineConsumer {
             Map<TopicPartition, OffsetAndMetadata> done = new HashMap<>();
             records.nextOffsets()
                     .forEach((partition, next) ->
-                            done.put(partition, print(records.records(partition), next, cursor.endOf(partition))));
+                            done.put(partition, print(partition, records.records(partition), next, cursor)));
             out.flush();
             if (shell.out().checkError() || (records.isEmpty() && PipeWatch.hasNoReader())) {
                 return;
@@ -161,10 +161,23 @@ public final class LineConsumer {
 
     /** Prints those below the end, and returns where to go on. The leader epoch lets the next reader notice a truncation. */
     private OffsetAndMetadata print(
-            List<ConsumerRecord<byte[], byte[]>> records, OffsetAndMetadata next, long endOffset) {
+            TopicPartition partition,
+            List<ConsumerRecord<byte[], byte[]>> records,
+            OffsetAndMetadata next,
+            TopicCursor cursor) {
+        long endOffset = cursor.endOf(partition);
         for (ConsumerRecord<byte[], byte[]> record : records) {
             if (record.offset() >= endOffset || printed == range.maxRecords()) {
                 return new OffsetAndMetadata(Math.min(record.offset(), endOffset), record.leaderEpoch(), "");
+            }
+            if (!range.covers(record.timestamp())) {
+                if (range.group() == null) {
+                    continue;
+                }
+                shell.note("the group stays at offset " + record.offset() + " of " + partition
+                        + ", the first record after --until");
+                cursor.endAt(partition, record.offset());
+                return new OffsetAndMetadata(record.offset(), record.leaderEpoch(), "");
             }
             String loss = hasNotedLoss ? null : format.lossOf(record, shell.printsToTerminal());
             if (loss != null) {

@@ -13,16 +13,28 @@ import org.jspecify.annotations.Nullable;
  * @param offset counts back from the end of each partition if it is negative
  * @param last the number of records before the end of the topic
  * @param time {@link Instant#MIN} for the start, {@link Instant#MAX} for the end
+ * @param until the latest timestamp, inclusive; {@link Instant#MAX} for any
  */
 public record ReadRange(
         @Nullable Long offset,
         @Nullable Integer last,
         @Nullable Instant time,
+        Instant until,
         @Nullable String group,
         boolean follows,
         long maxRecords) {
     boolean continuesGroup() {
         return group != null && offset == null && last == null && time == null;
+    }
+
+    /**
+     * Whether a record that was read is wanted. Timestamps are in any order, so each counts, as in the live view's search.
+     * A group leaves out no record behind its first offset, because it would commit it.
+     */
+    boolean covers(long timestampMs) {
+        Instant stamp = Instant.ofEpochMilli(timestampMs);
+        boolean isEarly = group == null && time != null && !time.equals(Instant.MAX) && stamp.isBefore(time);
+        return !isEarly && !stamp.isAfter(until);
     }
 
     /** The first offset to read in each of these partitions, apart from those of a group or of the last records. */

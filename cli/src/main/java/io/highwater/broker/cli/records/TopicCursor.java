@@ -149,6 +149,11 @@ final class TopicCursor {
         }
     }
 
+    /** Reads no further in this partition. Not while it follows. */
+    void endAt(TopicPartition partition, long offset) {
+        ends.put(partition, offset);
+    }
+
     long endOf(TopicPartition partition) {
         return ends.getOrDefault(partition, Long.MAX_VALUE);
     }
