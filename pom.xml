@@ -322,6 +322,7 @@
     <!-- Also in LivePage, and for its types in .ci/linters/package.json. -->
     <uplot.version>1.6.30</uplot.version>
     <jose4j.version>0.9.7</jose4j.version>
+    <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
     <!-- The test kit is compiled with it, and runs with Spring 5 to 7. -->
     <spring.version>6.2.0</spring.version>
@@ -566,6 +567,11 @@
         <groupId>org.bitbucket.b_c</groupId>
         <artifactId>jose4j</artifactId>
         <version>${jose4j.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.snakeyaml</groupId>
+        <artifactId>snakeyaml-engine</artifactId>
+        <version>${snakeyaml-engine.version}</version>
       </dependency>
       <dependency>
         <groupId>org.assertj</groupId>

@@ -27,6 +27,10 @@
       <artifactId>console</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.snakeyaml</groupId>
+      <artifactId>snakeyaml-engine</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.highwater</groupId>
       <artifactId>broker-server</artifactId>
       <version>${project.version}</version>

@@ -47,6 +47,12 @@
       <!-- The jars of a node, in one folder. The launcher moves them, and adds those of cli and testkit. -->
       <id>dist</id>
       <dependencies>
+        <!-- For cli, whose dependencies the launcher does not copy. -->
+        <dependency>
+          <groupId>org.snakeyaml</groupId>
+          <artifactId>snakeyaml-engine</artifactId>
+          <scope>runtime</scope>
+        </dependency>
         <!-- TLS by OpenSSL, where the system is one of these; the JDK's elsewhere. -->
         <dependency>
           <groupId>io.netty</groupId>

@@ -202,6 +202,7 @@
                 <relocation><pattern>joptsimple</pattern><shadedPattern>${shaded}.joptsimple</shadedPattern></relocation>
                 <relocation><pattern>org.jspecify</pattern><shadedPattern>${shaded}.org.jspecify</shadedPattern></relocation>
                 <relocation><pattern>org.pcollections</pattern><shadedPattern>${shaded}.org.pcollections</shadedPattern></relocation>
+                <relocation><pattern>org.snakeyaml</pattern><shadedPattern>${shaded}.org.snakeyaml</shadedPattern></relocation>
               </relocations>
               <filters>
                 <filter>

@@ -1,0 +1,113 @@
+package io.highwater.broker.cli.apply;
+
+import io.highwater.broker.cli.apply.ClusterFile.Setting;
+import io.highwater.broker.cli.apply.YamlNodes.Field;
+import io.highwater.coordination.history.Phrases;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.internals.Topic;
+import org.jspecify.annotations.Nullable;
+
+/** Makes a {@link ClusterFile} of a text, and reads its topics itself. */
+final class ClusterFileParser {
+    static final String PARTITIONS = "partitions";
+    static final String FACTOR = "replication.factor";
+    static final String SETTINGS = "settings";
+
+    /** What Kafka's protocol and metadata records can hold. */
+    private static final int MAX_VALUE_BYTES = Short.MAX_VALUE;
+
+    private final String name;
+    private final Mistakes mistakes;
+    private final YamlNodes yaml;
+
+    ClusterFileParser(String name) {
+        this.name = name;
+        this.mistakes = new Mistakes(name);
+        this.yaml = new YamlNodes(mistakes);
+    }
+
+    /** Whether the cluster creates and owns this topic. */
+    static boolean isInternal(String topic) {
+        return Topic.isInternal(topic)
+                || topic.equals(Topic.CLUSTER_METADATA_TOPIC_NAME)
+                || topic.equals("__remote_log_metadata");
+    }
+
+    ClusterFile parse(String text) {
+        try {
+            Map<String, Field> parts = yaml.mapping(yaml.document(text), List.of("topics", "acls", "quotas"));
+            Field topics = parts.get("topics");
+            Field acls = parts.get("acls");
+            Field quotas = parts.get("quotas");
+            ClusterFile file = new ClusterFile(
+                    name,
+                    topics == null ? List.of() : topics(topics),
+                    acls == null ? List.of() : new AclEntries(yaml, mistakes).read(acls),
+                    quotas == null ? List.of() : new QuotaEntries(yaml, mistakes).read(quotas));
+            mistakes.throwIfAny();
+            return file;
+        } catch (StackOverflowError e) { // the library has no limit of depth
+            throw mistakes.only(1, "the file is nested too deeply");
+        }
+    }
+
+    private List<ClusterFile.Topic> topics(Field all) {
+        List<ClusterFile.Topic> topics = new ArrayList<>();
+        Map<String, Field> byUnifiedName = new HashMap<>();
+        for (Field topic : yaml.mapping(all).values()) {
+            Topic.validate(topic.key(), "the topic's name", cause -> mistakes.add(topic.line(), Phrases.cut(cause)));
+            if (isInternal(topic.key())) {
+                mistakes.add(topic.line(), topic.key() + " is an internal topic, which the cluster manages itself");
+            }
+            Field other = byUnifiedName.putIfAbsent(Topic.unifyCollisionChars(topic.key()), topic);
+            if (other != null) {
+                mistakes.add(
+                        topic.line(),
+                        topic.key() + " collides with " + other.key() + " in line " + other.line()
+                                + ", because Kafka does not tell . from _ in names");
+            }
+            Map<String, Field> fields = yaml.mapping(topic, List.of(PARTITIONS, FACTOR, SETTINGS));
+            Integer factor = count(fields.get(FACTOR), Short.MAX_VALUE);
+            Field settings = fields.get(SETTINGS);
+            topics.add(new ClusterFile.Topic(
+                    topic.key(),
+                    count(fields.get(PARTITIONS), Integer.MAX_VALUE),
+                    factor == null ? null : factor.shortValue(),
+                    settings == null ? null : settings(settings),
+                    topic.line()));
+        }
+        return List.copyOf(topics);
+    }
+
+    private @Nullable Integer count(@Nullable Field field, int max) {
+        String text = field == null ? null : yaml.text(field);
+        if (field == null || text == null) {
+            return null;
+        }
+        if (text.matches("[1-9][0-9]{0,9}") && Long.parseLong(text) <= max) {
+            return Integer.valueOf(text);
+        }
+        mistakes.add(field.line(), field.key() + " needs a number from 1 to " + max + ", not " + Phrases.quoted(text));
+        return null;
+    }
+
+    private SortedMap<String, Setting> settings(Field all) {
+        SortedMap<String, Setting> settings = new TreeMap<>();
+        for (Field setting : yaml.mapping(all).values()) {
+            String value = yaml.oneOrMore(setting).stream().map(yaml::text).collect(Collectors.joining(","));
+            if (SystemSettings.THROTTLED_REPLICAS.contains(setting.key())) {
+                mistakes.add(setting.line(), setting.key() + " belongs to a reassignment, and not into this file");
+            } else if (setting.key().length() + value.length() > MAX_VALUE_BYTES / 3) {
+                mistakes.add(setting.line(), Phrases.cut(setting.key()) + " is too long for a setting");
+            }
+            settings.put(setting.key(), new Setting(value, setting.line()));
+        }
+        return settings;
+    }
+}
