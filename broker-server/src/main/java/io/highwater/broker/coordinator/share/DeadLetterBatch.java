@@ -18,6 +18,9 @@ import org.apache.kafka.common.record.internal.Record;
 
 /** Builds one batch for a dead-letter queue, with Kafka's headers. Waits for the disk if it copies records. */
 final class DeadLetterBatch {
+    /** Kafka's letters lack it. Without it, {@code redrive} cannot be sure that the topic was not created again. */
+    private static final String TOPIC_ID = "__highwater.topic.id";
+
     private static final int MAX_LETTERS = 1_000;
 
     /** Only a single letter makes it larger, whatever the topic allows. */
@@ -111,7 +114,8 @@ final class DeadLetterBatch {
             header("delivery.count", range.deliveryCount()),
             header(
                     "message",
-                    range.rejected() ? "Offset rejected by client." : "Offset delivery count exceeded the threshold.")
+                    range.rejected() ? "Offset rejected by client." : "Offset delivery count exceeded the threshold."),
+            new RecordHeader(TOPIC_ID, source.topicId().toString().getBytes(StandardCharsets.UTF_8))
         };
     }
 
