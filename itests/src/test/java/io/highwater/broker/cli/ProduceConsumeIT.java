@@ -270,7 +270,12 @@ class ProduceConsumeIT {
         CommandRun run = run("produce TOPIC-jobs --json --key 2", input);
 
         assertThat(run.exitCode()).isOne();
-        assertThat(run.err()).contains("not its headers", "line 2: it is a dead letter", "--partition 4 --offset 7");
+        assertThat(run.err())
+                .contains(
+                        "not its headers",
+                        "line 2: it is a dead letter",
+                        "highwater redrive",
+                        "--partition 4 --offset 7");
         assertThat(places("-jobs")).containsExactly("4 1");
         CommandRun archived = run("produce dlq.TOPIC --json", input);
         assertThat(archived.exitCode()).isZero();

@@ -7,14 +7,14 @@ import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /** Where a line says that its record was. Each part is null if the line does not say. */
-record Origin(
+public record Origin(
         @Nullable String topic,
         @Nullable Integer partition,
         @Nullable Long offset) {
     static final Origin NONE = new Origin(null, null, null);
 
     /** Where the record was that a share group's dead letter stands for. Null if these are not a dead letter's headers. */
-    static @Nullable Origin ofDeadLetter(List<Header> headers) {
+    public static @Nullable Origin ofDeadLetter(List<Header> headers) {
         String topic = last(headers, "__dlq.errors.topic");
         if (topic == null) {
             return null;
@@ -27,7 +27,8 @@ record Origin(
                 offset.matches("\\d{1,18}") ? Long.valueOf(offset) : null);
     }
 
-    private static @Nullable String last(List<Header> headers, String name) {
+    /** The text of the last header of this name that has a value. */
+    public static @Nullable String last(List<Header> headers, String name) {
         String found = null;
         for (Header header : headers) {
             if (header.key().equals(name) && header.value() != null) {

@@ -128,7 +128,7 @@ final class Partitioning {
 
     private static String emptyLetter(Origin original) {
         return "it is a dead letter without its record's key and value, which the group copies only with"
-                + " errors.deadletterqueue.copy.record.enable=true"
+                + " errors.deadletterqueue.copy.record.enable=true; highwater redrive DEAD_LETTER_TOPIC sends the originals"
                 + (original.partition() == null || original.offset() == null
                         ? ""
                         : "; to read the record, use highwater consume " + Phrases.cut(String.valueOf(original.topic()))

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param maxLeadMs how far such a timestamp may be in the future
  * @param isAssumed whether these are Kafka's defaults, because this user cannot read the topic's settings
  */
-record TimestampRule(boolean isReplaced, long retentionMs, long maxAgeMs, long maxLeadMs, boolean isAssumed) {
+public record TimestampRule(boolean isReplaced, long retentionMs, long maxAgeMs, long maxLeadMs, boolean isAssumed) {
     static TimestampRule of(ChosenTopic topic) {
         ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic.name());
         try (Admin admin = topic.cluster().impatientAdmin()) {
@@ -31,15 +31,20 @@ record TimestampRule(boolean isReplaced, long retentionMs, long maxAgeMs, long m
                             Long.MAX_VALUE,
                             Duration.ofHours(1).toMillis(),
                             true)
-                    : new TimestampRule(
-                            found.get("message.timestamp.type").value().equals("LogAppendTime"),
-                            found.get("cleanup.policy").value().contains("delete")
-                                    ? Long.parseLong(found.get("retention.ms").value())
-                                    : -1,
-                            limit(found, "message.timestamp.before.max.ms"),
-                            limit(found, "message.timestamp.after.max.ms"),
-                            false);
+                    : of(found);
         }
+    }
+
+    /** From all settings of a topic. */
+    public static TimestampRule of(Config found) {
+        return new TimestampRule(
+                found.get("message.timestamp.type").value().equals("LogAppendTime"),
+                found.get("cleanup.policy").value().contains("delete")
+                        ? Long.parseLong(found.get("retention.ms").value())
+                        : -1,
+                limit(found, "message.timestamp.before.max.ms"),
+                limit(found, "message.timestamp.after.max.ms"),
+                false);
     }
 
     /** Kafka before 3.6 does not have these settings. */
@@ -50,9 +55,14 @@ record TimestampRule(boolean isReplaced, long retentionMs, long maxAgeMs, long m
     }
 
     /** Whether the broker will refuse it, if its clock agrees with this one. */
-    boolean refuses(long timestamp) {
+    public boolean refuses(long timestamp) {
         long ageMs = System.currentTimeMillis() - timestamp;
         return !isReplaced && (ageMs > maxAgeMs || -ageMs > maxLeadMs);
+    }
+
+    /** Whether it is older than the retention. */
+    public boolean expires(long timestamp) {
+        return retentionMs >= 0 && timestamp < System.currentTimeMillis() - retentionMs;
     }
 
     /** What to say of it, or null. Fails if the record would be lost only because its unit is wrong. */
@@ -61,7 +71,7 @@ record TimestampRule(boolean isReplaced, long retentionMs, long maxAgeMs, long m
         if (isReplaced) {
             return "the topic replaces its timestamp, because its message.timestamp.type is LogAppendTime";
         }
-        boolean expires = retentionMs >= 0 && timestamp < System.currentTimeMillis() - retentionMs;
+        boolean expires = expires(timestamp);
         String retention = isAssumed ? "the default retention" : "the retention";
         // Seconds have 10 digits from 2001 to 2286, and milliseconds have no more than 14 until the year 5138.
         boolean isSeconds = timestamp >= 1_000_000_000L && timestamp < 10_000_000_000L;

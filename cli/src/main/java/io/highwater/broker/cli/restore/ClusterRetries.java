@@ -12,19 +12,20 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.internals.ExponentialBackoff;
 
 /** Repeats a call to the cluster while it fails for a reason that can pass. Any thread. */
-record ClusterRetries(Duration maxWait, BackupConsole console) {
+public record ClusterRetries(Duration maxWait, BackupConsole console) {
     private static final ExponentialBackoff BACKOFF = new ExponentialBackoff(20, 2, 1_000, 0.2);
 
     /** The first few are usual, as for a new topic, so they are silent and take place even without a wait. */
     private static final int USUAL_RETRIES = 6;
 
     /** An {@link IOException} and Kafka's retriable exceptions can pass. */
-    interface Attempt<T> {
+    public interface Attempt<T> {
+        /** Returns the answer. */
         T run() throws IOException, ExecutionException, InterruptedException;
     }
 
-    /** @param what follows "cannot" in a message */
-    <T> T call(String what, Attempt<T> attempt) throws IOException, InterruptedException {
+    /** Returns the first answer. In a message, {@code what} follows "cannot". */
+    public <T> T call(String what, Attempt<T> attempt) throws IOException, InterruptedException {
         long deadlineMs = Clock.SYSTEM.monotonicMs() + maxWait.toMillis();
         for (int retries = 0; ; retries++) {
             try {

@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.AlterConfigsOptions;
+import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.CreatePartitionsOptions;
 import org.apache.kafka.clients.admin.CreateTopicsOptions;
@@ -35,13 +36,14 @@ import org.apache.kafka.common.requests.MetadataResponse;
 import org.apache.kafka.common.utils.internals.SecurityUtils;
 
 /** A topic of the running cluster, which need not exist yet. Any thread. */
-record TargetTopic(String name, Admin admin, ClusterRetries retries) {
+public record TargetTopic(String name, Admin admin, ClusterRetries retries) {
     /** Ends a refusal. The choice that loses nothing comes first. */
     static final String ALTERNATIVES =
             "Choose another name with --as. Or, if you need none of the records that the topic has now,"
                     + " stop its clients and delete it";
 
-    Optional<TopicDescription> find() throws IOException, InterruptedException {
+    /** Empty if it does not exist. */
+    public Optional<TopicDescription> find() throws IOException, InterruptedException {
         return retries.call("describe " + name, () -> {
             try {
                 return Optional.of(describeOnce());
@@ -54,13 +56,14 @@ record TargetTopic(String name, Admin admin, ClusterRetries retries) {
         });
     }
 
-    TopicDescription describeOnce() throws ExecutionException, InterruptedException {
+    /** Without retries. */
+    public TopicDescription describeOnce() throws ExecutionException, InterruptedException {
         return Objects.requireNonNull(
                 admin.describeTopics(List.of(name)).allTopicNames().get().get(name));
     }
 
     /** Waits until the cluster shows at least so many partitions. */
-    TopicDescription await(int partitions) throws IOException, InterruptedException {
+    public TopicDescription await(int partitions) throws IOException, InterruptedException {
         return retries.call("describe " + name, () -> {
             TopicDescription topic = describeOnce();
             if (topic.partitions().size() < partitions) {
@@ -71,7 +74,7 @@ record TargetTopic(String name, Admin admin, ClusterRetries retries) {
     }
 
     /** The most replicas, up to those wanted, that the controller would place. It also counts brokers that are down. */
-    int possibleReplicas(int partitions, int wanted) throws IOException, InterruptedException {
+    public int possibleReplicas(int partitions, int wanted) throws IOException, InterruptedException {
         for (int replicas = wanted; ; replicas--) {
             try {
                 create(partitions, replicas, Map.of(), true);
@@ -85,7 +88,7 @@ record TargetTopic(String name, Admin admin, ClusterRetries retries) {
     }
 
     /** Does nothing if it exists. */
-    void create(int partitions, int replicas, Map<String, String> settings, boolean validatesOnly)
+    public void create(int partitions, int replicas, Map<String, String> settings, boolean validatesOnly)
             throws IOException, InterruptedException {
         NewTopic topic = new NewTopic(name, partitions, (short) replicas).configs(settings);
         CreateTopicsOptions options = new CreateTopicsOptions().validateOnly(validatesOnly);
@@ -93,6 +96,17 @@ record TargetTopic(String name, Admin admin, ClusterRetries retries) {
                 "create " + name + (settings.isEmpty() ? "" : " with " + settings),
                 TopicExistsException.class,
                 () -> admin.createTopics(List.of(topic), options).all().get());
+    }
+
+    /** All settings that it would have, with those of its brokers. Creates nothing. */
+    public Config settingsIfCreated(int partitions, int replicas, Map<String, String> settings)
+            throws IOException, InterruptedException {
+        NewTopic topic = new NewTopic(name, partitions, (short) replicas).configs(settings);
+        return retries.call(
+                "create " + name + (settings.isEmpty() ? "" : " with " + settings),
+                () -> admin.createTopics(List.of(topic), new CreateTopicsOptions().validateOnly(true))
+                        .config(name)
+                        .get());
     }
 
     void growTo(int partitions, boolean validatesOnly) throws IOException, InterruptedException {
@@ -105,8 +119,9 @@ record TargetTopic(String name, Admin admin, ClusterRetries retries) {
                         .get());
     }
 
-    /** Fails if a broker says that the login lacks one of these rights. The topic need not exist. */
-    void checkRights(List<AclOperation> needed, BrokerConnections brokers) throws IOException, InterruptedException {
+    /** Fails if a broker says that the login lacks one of these rights. The topic need not exist. The job follows "cannot". */
+    public void checkRights(String job, List<AclOperation> needed, BrokerConnections brokers)
+            throws IOException, InterruptedException {
         MetadataRequestData request = new MetadataRequestData()
                 .setTopics(List.of(new MetadataRequestData.MetadataRequestTopic().setName(name)))
                 .setAllowAutoTopicCreation(false)
@@ -126,7 +141,7 @@ record TargetTopic(String name, Admin admin, ClusterRetries retries) {
                 .toList();
         if (rights != MetadataResponse.AUTHORIZED_OPERATIONS_OMITTED && !missing.isEmpty()) {
             throw new IOException(
-                    "cannot restore into " + name + ": this login lacks " + Phrases.list(missing) + " on it");
+                    "cannot " + job + " " + name + ": this login lacks " + Phrases.list(missing) + " on it");
         }
     }
 

@@ -37,12 +37,6 @@ record TopicPlan(
     private static final int MIN_BATCH_BYTES = 1 << 10;
     private static final int MAX_BATCH_BYTES = 512 << 10;
 
-    /** For the header of a batch and the frame of its codec. */
-    private static final int OVERHEAD_BYTES = 256;
-
-    /** No codec makes records larger than by one part in so many. */
-    private static final int GROWTH_DIVISOR = 32;
-
     static TopicPlan of(
             ChosenBackup backup, BackupCatalog.Topic source, String name, int replicas, int presentPartitions) {
         Map<String, String> suspended = new TreeMap<>();
@@ -95,7 +89,7 @@ record TopicPlan(
     /** Before compression, and so that it fits the topic's own limit. A single record may be larger. */
     int batchBytes() {
         int own = ownLimit();
-        int fitting = own - own / GROWTH_DIVISOR - OVERHEAD_BYTES;
+        int fitting = BatchSizes.fitting(own);
         return own == 0 ? MAX_BATCH_BYTES : Math.max(MIN_BATCH_BYTES, Math.min(MAX_BATCH_BYTES, fitting));
     }
 
@@ -105,7 +99,7 @@ record TopicPlan(
      */
     Map<String, String> neededForWrites() {
         long content = Math.max(batchBytes(), largestRecordBytes);
-        long limit = Math.max(ownLimit(), content + content / GROWTH_DIVISOR + OVERHEAD_BYTES);
+        long limit = Math.max(ownLimit(), BatchSizes.needed(content));
         return Map.of(
                 TopicConfig.CLEANUP_POLICY_CONFIG, TopicConfig.CLEANUP_POLICY_DELETE,
                 TopicConfig.RETENTION_MS_CONFIG, Suspension.UNLIMITED,

@@ -141,7 +141,7 @@ public final class TopicRestore implements AutoCloseable {
         workers.forEach(
                 List.of(target),
                 size -> "looking at " + target.name(),
-                (topic, worker) -> topic.checkRights(NEEDED_RIGHTS, worker.brokers()));
+                (topic, worker) -> topic.checkRights("restore into", NEEDED_RIGHTS, worker.brokers()));
         if (plan.exists()) {
             checkRecords(plan, (partition, producerId) -> RestoreProducer.isRestore(producerId));
             if (partitions < plan.partitions()) {

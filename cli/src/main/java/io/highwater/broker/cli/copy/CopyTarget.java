@@ -1,0 +1,208 @@
+package io.highwater.broker.cli.copy;
+
+import static org.apache.kafka.common.config.TopicConfig.CLEANUP_POLICY_CONFIG;
+import static org.apache.kafka.common.config.TopicConfig.CLEANUP_POLICY_DELETE;
+import static org.apache.kafka.common.config.TopicConfig.DELETE_RETENTION_MS_CONFIG;
+import static org.apache.kafka.common.config.TopicConfig.MAX_MESSAGE_BYTES_CONFIG;
+import static org.apache.kafka.common.config.TopicConfig.MESSAGE_TIMESTAMP_AFTER_MAX_MS_CONFIG;
+import static org.apache.kafka.common.config.TopicConfig.MESSAGE_TIMESTAMP_BEFORE_MAX_MS_CONFIG;
+import static org.apache.kafka.common.config.TopicConfig.MESSAGE_TIMESTAMP_TYPE_CONFIG;
+import static org.apache.kafka.common.config.TopicConfig.MIN_COMPACTION_LAG_MS_CONFIG;
+import static org.apache.kafka.common.config.TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG;
+import static org.apache.kafka.common.config.TopicConfig.RETENTION_BYTES_CONFIG;
+import static org.apache.kafka.common.config.TopicConfig.RETENTION_MS_CONFIG;
+
+import io.highwater.broker.cli.backup.BackupConsole;
+import io.highwater.broker.cli.records.TimestampRule;
+import io.highwater.broker.cli.restore.TargetTopic;
+import io.highwater.broker.time.Clock;
+import io.highwater.coordination.history.Phrases;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.errors.InvalidConfigurationException;
+import org.apache.kafka.common.record.TimestampType;
+
+/** Checks that a topic would keep what is copied into it, or creates one that does. */
+final class CopyTarget {
+    /** These decide what a topic takes and keeps, so the defaults of another cluster must not change them. */
+    private static final List<String> ESSENTIAL = List.of(
+            CLEANUP_POLICY_CONFIG,
+            RETENTION_MS_CONFIG,
+            RETENTION_BYTES_CONFIG,
+            DELETE_RETENTION_MS_CONFIG,
+            MIN_COMPACTION_LAG_MS_CONFIG,
+            MAX_MESSAGE_BYTES_CONFIG,
+            MESSAGE_TIMESTAMP_AFTER_MAX_MS_CONFIG);
+
+    private final ClusterAccess from;
+    private final ClusterAccess to;
+    private final CopyRequest request;
+    private final CopyPlan plan;
+    private final Config sourceSettings;
+    private final BackupConsole console;
+
+    CopyTarget(ClusterAccess from, ClusterAccess to, CopyRequest request, CopyPlan plan)
+            throws IOException, InterruptedException {
+        this.from = from;
+        this.to = to;
+        this.request = request;
+        this.plan = plan;
+        this.sourceSettings = from.settings(request.source());
+        this.console = to.retries().console();
+    }
+
+    TargetRules check(TopicDescription source, TopicDescription target) throws IOException, InterruptedException {
+        String name = target.name();
+        int count = target.partitions().size();
+        CopyPosition earlier = plan.earlier();
+        if (count != source.partitions().size() && !request.repartitions()) {
+            throw new IOException(source.name() + " has " + source.partitions().size() + " partitions and " + name
+                    + " has " + count + ", so later records of a key could go to another partition than the copied"
+                    + " ones. --repartition puts each key where Java's producer puts it");
+        } else if (request.repartitions() && earlier != null && earlier.targetPartitions() != count) {
+            throw new IOException(name + " had " + earlier.targetPartitions() + " partitions when the earlier records"
+                    + " were copied, so their keys would be split. Copy into a new topic");
+        }
+        Config settings = to.settings(name);
+        TargetRules rules = TargetRules.of(settings);
+        TimestampRule timestamps = rules.timestamps();
+        if (!timestamps.isReplaced() && beginsOlderThan(timestamps.maxAgeMs())) {
+            throw new IOException(name + " refuses timestamps that are older than "
+                    + Phrases.duration(timestamps.maxAgeMs()) + ": raise its message.timestamp.before.max.ms");
+        }
+        boolean hasOthers = earlier == null
+                && to.bounds(ClusterAccess.partitionsOf(target)).stream()
+                        .anyMatch(log -> log.highWatermark() > log.start());
+        List<String> losses = new ArrayList<>();
+        if (timestamps.isReplaced()) {
+            losses.add("replace the timestamps, because its message.timestamp.type is LogAppendTime");
+        } else if (beginsOlderThan(timestamps.retentionMs())) {
+            losses.add("delete the oldest records at once, because its retention.ms is " + timestamps.retentionMs());
+        }
+        if (isSmaller(settings, RETENTION_BYTES_CONFIG)) {
+            losses.add("keep fewer bytes than " + source.name() + ", because of its retention.bytes");
+        }
+        if (rules.isCompacted() && !TargetRules.of(sourceSettings).isCompacted()) {
+            losses.add("keep only the last record of each key, and refuse those without one, because it is compacted");
+        } else if (rules.isCompacted() && hasOthers) {
+            losses.add("replace its own values of the same keys, also newer ones, because it is compacted");
+        }
+        if (!losses.isEmpty() && !request.isForced()) {
+            throw new IOException(name + " would " + String.join("; and ", losses) + ". Change that, or add --force");
+        }
+        losses.forEach(loss -> console.note(name + " will " + loss + "."));
+        if (hasOthers) {
+            console.note(name + " has records that are not from this copy. The copied ones are added behind them.");
+        }
+        return rules;
+    }
+
+    TargetRules create(TopicDescription source, boolean isDryRun) throws IOException, InterruptedException {
+        TargetTopic topic = to.topic(request.target());
+        int partitions = source.partitions().size();
+        // A partition that is being moved has more.
+        int wanted = source.partitions().stream()
+                .mapToInt(each -> each.replicas().size())
+                .min()
+                .orElse(1);
+        int replicas = topic.possibleReplicas(partitions, wanted);
+        if (replicas < wanted) {
+            console.note(
+                    topic.name() + " gets " + replicas + " instead of " + wanted + " replicas, one on each broker.");
+        }
+        Map<String, String> settings = ownSettings(replicas);
+        Config inherited;
+        try {
+            inherited = topic.settingsIfCreated(partitions, replicas, settings);
+        } catch (IOException e) {
+            if (!(e.getCause() instanceof InvalidConfigurationException)
+                    || !settings.keySet().removeIf(name -> name.matches("(remote|local\\.retention)\\..*"))) {
+                throw e;
+            }
+            inherited = topic.settingsIfCreated(partitions, replicas, settings);
+            console.note(
+                    topic.name() + " gets no tiered storage, which its cluster refuses. All its records stay on the"
+                            + " brokers' disks.");
+        }
+        for (var needed : neededSettings().entrySet()) {
+            ConfigEntry otherwise = inherited.get(needed.getKey());
+            if (otherwise != null && !needed.getValue().equals(otherwise.value())) {
+                settings.put(needed.getKey(), needed.getValue());
+            }
+        }
+        TargetRules rules = TargetRules.of(topic.settingsIfCreated(partitions, replicas, settings));
+        topic.create(partitions, replicas, settings, isDryRun);
+        console.note((isDryRun ? "Would create " : "Created ") + topic.name() + " with " + partitions
+                + " partitions, a replication factor of " + replicas
+                + (settings.isEmpty() ? "" : ", and " + settings) + ".");
+        return rules;
+    }
+
+    private Map<String, String> ownSettings(int replicas) {
+        Map<String, String> settings = new TreeMap<>();
+        for (ConfigEntry each : sourceSettings.entries()) {
+            if (each.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG
+                    && each.value() != null
+                    && !each.name().endsWith(".throttled.replicas")) {
+                settings.put(each.name(), each.value());
+            }
+        }
+        settings.computeIfPresent(
+                MIN_IN_SYNC_REPLICAS_CONFIG,
+                (unused, own) -> Integer.toString(Math.min(replicas, Integer.parseInt(own.strip()))));
+        return settings;
+    }
+
+    private Map<String, String> neededSettings() throws IOException, InterruptedException {
+        Map<String, String> needed = new HashMap<>();
+        ESSENTIAL.stream()
+                .map(sourceSettings::get)
+                .filter(Objects::nonNull)
+                .forEach(each -> needed.put(each.name(), each.value()));
+        needed.put(MESSAGE_TIMESTAMP_TYPE_CONFIG, TimestampType.CREATE_TIME.name);
+        needed.put(MESSAGE_TIMESTAMP_BEFORE_MAX_MS_CONFIG, Long.toString(Long.MAX_VALUE));
+        TimestampRule timestamps = TimestampRule.of(sourceSettings);
+        if (timestamps.isReplaced()) {
+            console.note(
+                    request.target() + " gets message.timestamp.type=CreateTime, so that it keeps the timestamps.");
+        }
+        if (beginsOlderThan(timestamps.retentionMs())) {
+            needed.put(RETENTION_MS_CONFIG, "-1");
+            console.note(request.target() + " gets retention.ms=-1, because " + timestamps.retentionMs()
+                    + " would delete the oldest records at once. Set it when they may go.");
+        }
+        return needed;
+    }
+
+    /** Retention deletes from the beginning, so old records behind a newer one are safe. */
+    private boolean beginsOlderThan(long ageMs) throws IOException, InterruptedException {
+        long oldestMs = Clock.SYSTEM.wallMs() - ageMs;
+        return ageMs >= 0
+                && oldestMs > Math.max(0, plan.times().fromMs())
+                && (plan.times().untilMs() < oldestMs
+                        ? plan.offsets() > 0
+                        : plan.beginsBefore(from.offsets(
+                                plan.partitions(),
+                                OffsetSpec.forTimestamp(oldestMs),
+                                IsolationLevel.READ_UNCOMMITTED)));
+    }
+
+    /** -1 is the largest value. */
+    private boolean isSmaller(Config settings, String name) {
+        return settings.get(CLEANUP_POLICY_CONFIG).value().contains(CLEANUP_POLICY_DELETE)
+                && Long.compareUnsigned(
+                                Long.parseLong(settings.get(name).value()),
+                                Long.parseLong(sourceSettings.get(name).value()))
+                        < 0;
+    }
+}

@@ -1,0 +1,10 @@
+package io.highwater.broker.cli.copy;
+
+import org.apache.kafka.common.TopicIdPartition;
+
+/** @param stable the end of what a reader of committed records gets */
+record LogBounds(TopicIdPartition partition, long start, long stable, long highWatermark) {
+    boolean hasOpenTransaction() {
+        return stable < highWatermark;
+    }
+}

@@ -1,0 +1,37 @@
+package io.highwater.broker.cli.copy;
+
+import io.highwater.broker.cli.records.TimestampRule;
+import io.highwater.broker.cli.restore.BatchSizes;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.record.internal.CompressionType;
+
+/**
+ * What a topic does with the batches that it gets.
+ *
+ * @param compression the value of {@code compression.type}
+ */
+record TargetRules(int maxBatchBytes, String compression, boolean isCompacted, TimestampRule timestamps) {
+    /** Consumers fetch so much of a partition at once. */
+    private static final int FULL_BATCH_BYTES = 1 << 20;
+
+    static TargetRules of(Config settings) {
+        return new TargetRules(
+                Integer.parseInt(
+                        settings.get(TopicConfig.MAX_MESSAGE_BYTES_CONFIG).value()),
+                settings.get(TopicConfig.COMPRESSION_TYPE_CONFIG).value(),
+                settings.get(TopicConfig.CLEANUP_POLICY_CONFIG).value().contains(TopicConfig.CLEANUP_POLICY_COMPACT),
+                TimestampRule.of(settings));
+    }
+
+    /** So many bytes of records fit into a batch with any codec. */
+    int fittingBytes() {
+        return Math.min(FULL_BATCH_BYTES, BatchSizes.fitting(maxBatchBytes));
+    }
+
+    /** If so, nobody knows how large the batch will be. */
+    boolean recompresses(CompressionType codec) {
+        return !compression.equals("producer")
+                && !compression.equals(codec == CompressionType.NONE ? "uncompressed" : codec.name);
+    }
+}
