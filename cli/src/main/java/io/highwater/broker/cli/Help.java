@@ -66,7 +66,7 @@ final class Help {
     private static String wrapped(String head, int column, String text) {
         StringBuilder lines = new StringBuilder();
         StringBuilder line =
-                new StringBuilder(head + " ".repeat(Math.max(column - head.length(), Math.min(1, column))));
+                new StringBuilder(head + " ".repeat(Math.max(column - head.length(), Math.min(2, column))));
         for (String word : text.split(" ", -1)) {
             if (line.length() + word.length() > WIDTH) {
                 lines.append(line.toString().stripTrailing()).append('\n');

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Kills the real processes of copy and redrive, and a broker. {@code -Dhighwater.copy.seeds=10} is the long form. */
+/** Kills the real processes of copy and redrive, and a broker. {@code -Dhighwater.copy.seeds=6} is the long form. */
 @Tag("long")
 class CopyKillsIT {
     private static final int SEEDS = Integer.getInteger("highwater.copy.seeds", 1);
