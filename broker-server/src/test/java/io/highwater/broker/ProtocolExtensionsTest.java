@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.highwater.broker.backup.BackupStep;
 import io.highwater.broker.cluster.balance.BalanceCommand;
 import io.highwater.broker.cluster.balance.plan.BalanceRequests.Drain;
+import io.highwater.broker.cluster.balance.state.FactorRequest;
 import io.highwater.broker.cluster.balance.state.StoredMoves;
 import io.highwater.broker.coordinator.txn.MarkerTimeField;
 import io.highwater.broker.coordinator.txn.OpenTransactionsQuery;
@@ -31,6 +32,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsResult;
@@ -185,8 +187,13 @@ class ProtocolExtensionsTest {
         assertThat(BalanceCommand.Kind.values())
                 .extracting(Enum::name)
                 .contains("STATUS", "CAN_STOP", "PLAN_DRAIN", "PLAN_BALANCE")
-                .contains("DRAIN", "BALANCE", "CANCEL_DRAIN", "CANCEL_BALANCE");
+                .contains("DRAIN", "BALANCE", "CANCEL_DRAIN", "CANCEL_BALANCE", "PLAN_FACTOR", "FACTOR");
         assertThat(StoredMoves.drain(4)).isEqualTo("highwater.moves.drain.4");
+        List<Uuid> ids = List.of(new Uuid(0, 2), new Uuid(0, 3));
+        assertThat(BalanceCommand.ofFactor(BalanceCommand.Kind.FACTOR, 3, ids).name())
+                .isEqualTo("highwater.moves.command.FACTOR.3:AAAAAAAAAAAAAAAAAAAAAg,AAAAAAAAAAAAAAAAAAAAAw");
+        assertThat(new FactorRequest(ids.get(0), 3).name())
+                .isEqualTo("highwater.moves.factor.AAAAAAAAAAAAAAAAAAAAAg.3");
         assertThat(StoredMoves.BALANCE).isEqualTo("highwater.moves.balance");
         assertThat(StoredMoves.RUNNER).isEqualTo("highwater.moves.runner");
     }

@@ -8,6 +8,7 @@ import io.highwater.broker.cluster.balance.plan.BalanceRequests.Drain;
 import io.highwater.broker.cluster.balance.plan.ClusterState;
 import io.highwater.broker.cluster.balance.plan.PlanPreview;
 import io.highwater.broker.cluster.balance.plan.StopCheck;
+import io.highwater.broker.cluster.balance.state.FactorRequest;
 import io.highwater.broker.cluster.balance.state.MoveJson;
 import io.highwater.broker.cluster.balance.state.StoredMoves;
 import io.highwater.broker.thread.Threads;
@@ -36,6 +37,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
@@ -166,6 +168,12 @@ public final class BalanceApi implements AutoCloseable {
             case STATUS -> json(report());
             case CAN_STOP -> canStop(node);
             case PLAN_DRAIN, PLAN_BALANCE -> json(preview(command));
+            case PLAN_FACTOR, FACTOR -> {
+                if (node < 1 || node > Short.MAX_VALUE) {
+                    yield refused(node + " is no replication factor.");
+                }
+                yield command.kind() == Kind.FACTOR ? storeFactor(command, request) : json(previewFactor(command));
+            }
             case DRAIN, BALANCE -> {
                 String refusal = preview(command).refusal();
                 if (refusal != null) {
@@ -202,6 +210,35 @@ public final class BalanceApi implements AutoCloseable {
         return new Answer(Errors.NONE, "");
     }
 
+    /** Replaces the earlier requests for these topics. It refuses nothing, because other changes have come before it. */
+    private Answer storeFactor(BalanceCommand command, ApiRequest request)
+            throws BalanceException, InterruptedException {
+        Set<Uuid> topics = Set.copyOf(command.topics());
+        Map<String, @Nullable String> changes = new HashMap<>();
+        StoredMoves.of(controlPlane.image()).factorRequests().stream()
+                .filter(earlier -> topics.contains(earlier.topicId()))
+                .forEach(earlier -> changes.put(earlier.name(), null));
+        topics.forEach(topic -> changes.put(new FactorRequest(topic, command.node()).name(), StoredMoves.ASKED));
+        controller.store(changes);
+        Balancer.LOG.info(
+                "{} has requested the replication factor {} for {} topics",
+                request.caller(),
+                command.node(),
+                topics.size());
+        return new Answer(Errors.NONE, "");
+    }
+
+    private PlanPreview previewFactor(BalanceCommand command) throws InterruptedException {
+        ClusterState cluster = reader.read();
+        ClusterImage image = controlPlane.image();
+        Map<String, Integer> factors = new HashMap<>();
+        command.topics().stream()
+                .map(image::topic)
+                .filter(Objects::nonNull)
+                .forEach(topic -> factors.put(topic.name(), command.node()));
+        return PlanPreview.ofFactors(factors, cluster, StoredMoves.of(image).requests(), reader.settings());
+    }
+
     private PlanPreview preview(BalanceCommand command) throws InterruptedException {
         ClusterState cluster = reader.read();
         BalanceRequests requests = StoredMoves.of(controlPlane.image()).requests();
@@ -226,6 +263,7 @@ public final class BalanceApi implements AutoCloseable {
         return new BalanceReport(
                 drains,
                 stored.balance(),
+                stored.factors(),
                 reader.settings().automatic(),
                 controlPlane.activeController() != QuorumState.NONE,
                 Stream.concat(image.brokers().stream().map(BrokerView::id), replicas.keySet().stream())

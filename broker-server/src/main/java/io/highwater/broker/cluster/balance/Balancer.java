@@ -42,7 +42,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Kafka has no conditional reassignment. So a round can replace one that another tool has started in the same
  * moment, and a broker that was paused in the middle of a round can send that round's moves late. Both only move
- * replicas: the controller keeps their number, and removes an old one only when the new ones are in sync.
+ * replicas: the controller keeps their number unless a new factor was requested, and removes an old one only when the
+ * new ones are in sync.
  */
 public final class Balancer implements ImageListener, AutoCloseable {
     static final Logger LOG = LoggerFactory.getLogger(Balancer.class);
@@ -63,6 +64,9 @@ public final class Balancer implements ImageListener, AutoCloseable {
 
     /** Brokers offer to run one after another, in the order of their ids. This is the longest wait. */
     private static final int MAX_CLAIM_TICKS = 20;
+
+    /** In one round. The controller writes at most 10,000 records for one request. */
+    private static final int MAX_ENDED_FACTORS = 5_000;
 
     private final int nodeId;
     private final ControlPlane controlPlane;
@@ -179,6 +183,7 @@ public final class Balancer implements ImageListener, AutoCloseable {
         }
         boolean hasWork = settings.automatic()
                 || !stored.requests().equals(BalanceRequests.NONE)
+                || !stored.factorRequests().isEmpty()
                 || !stored.status().equals(MoveStatus.IDLE);
         if (!isRunner(image)) {
             offerToRun(image, self, hasWork);
@@ -228,24 +233,31 @@ public final class Balancer implements ImageListener, AutoCloseable {
         if (!isRunner(controlPlane.image())) {
             return;
         }
-        perform(round, stored.status());
+        perform(round, stored);
         lastFailure = null;
 
         MoveStatus status = round.status();
         boolean waits = status.stalled()
                 || (status.movesLeft() == 0 && stored.drains().values().stream().anyMatch(Drain::unregister));
-        long pauseMs = waits ? STALLED_MS : status.movesLeft() == 0 && !round.balanced() ? IDLE_MS : 0;
+        long pauseMs = waits
+                ? STALLED_MS
+                : status.movesLeft() == 0
+                                && !round.balanced()
+                                && stored.factorRequests().isEmpty()
+                        ? IDLE_MS
+                        : 0;
         // Waiting for a silent broker is no work.
         long workMs = Math.min(readMs - startMs, 1_000) + endMs - readMs;
         nextRoundMs =
                 endMs + Math.max(Math.min(pauseMs, Math.max(TICK_MS, settings.deadAfterMs())), PAUSE_FACTOR * workMs);
     }
 
-    private void perform(Round round, MoveStatus before) throws BalanceException, InterruptedException {
+    private void perform(Round round, StoredMoves stored) throws BalanceException, InterruptedException {
         for (int broker : round.unregister()) {
             controller.unregister(broker);
             LOG.info("broker {} is empty and down, and was unregistered", broker);
         }
+        MoveStatus before = stored.status();
         MoveStatus status = round.status();
         long nowMs = clock.monotonicMs();
         if (status.hasNewsSince(before) || (!status.equals(before) && nowMs - storedMs >= PROGRESS_MS)) {
@@ -258,6 +270,9 @@ public final class Balancer implements ImageListener, AutoCloseable {
         }
         Map<String, @Nullable String> ended = new HashMap<>();
         round.endedDrains().forEach(broker -> ended.put(StoredMoves.drain(broker), null));
+        stored.endedFactorRequests(round.endedFactors(), controlPlane.image()).stream()
+                .limit(MAX_ENDED_FACTORS)
+                .forEach(request -> ended.put(request.name(), null));
         if (round.balanced()) {
             controller.elect(round.elect());
             ended.put(
@@ -290,7 +305,7 @@ public final class Balancer implements ImageListener, AutoCloseable {
         }
         round.cancel().forEach(partition -> LOG.info("cancelling the move of {}", partition.name()));
         for (Move move : round.start()) {
-            if (!move.adding().isEmpty()) {
+            if (!move.adding().isEmpty() || move.changesFactor()) {
                 PartitionFacts partition = move.partition();
                 LOG.info(
                         "moving {} from {} to {}: {} bytes",

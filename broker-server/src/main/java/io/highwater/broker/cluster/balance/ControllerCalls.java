@@ -91,6 +91,18 @@ final class ControllerCalls implements ImageListener {
     /** Starts and cancels reassignments, and returns why some were refused, by partition. */
     Map<TopicPartition, String> reassign(List<Move> start, List<PartitionFacts> cancel)
             throws BalanceException, InterruptedException {
+        Map<Boolean, List<Move>> byKind = start.stream().collect(Collectors.partitioningBy(Move::changesFactor));
+        Map<TopicPartition, String> refused = new HashMap<>();
+        refused.putAll(reassign(byKind.getOrDefault(false, List.of()), cancel, false));
+        refused.putAll(reassign(byKind.getOrDefault(true, List.of()), List.of(), true));
+        return refused;
+    }
+
+    private Map<TopicPartition, String> reassign(List<Move> start, List<PartitionFacts> cancel, boolean changesFactors)
+            throws BalanceException, InterruptedException {
+        if (start.isEmpty() && cancel.isEmpty()) {
+            return Map.of();
+        }
         Map<String, ReassignableTopic> topics = new TreeMap<>();
         List<PartitionFacts> all = new ArrayList<>(cancel);
         cancel.forEach(partition -> add(topics, partition, null));
@@ -100,7 +112,7 @@ final class ControllerCalls implements ImageListener {
         }
         var response = (AlterPartitionReassignmentsResponseData) ask(new AlterPartitionReassignmentsRequestData()
                 .setTimeoutMs(TIMEOUT_MS)
-                .setAllowReplicationFactorChange(false)
+                .setAllowReplicationFactorChange(changesFactors)
                 .setTopics(new ArrayList<>(topics.values())));
         check(response.errorCode(), response.errorMessage());
         Map<TopicPartition, String> refused = new HashMap<>();

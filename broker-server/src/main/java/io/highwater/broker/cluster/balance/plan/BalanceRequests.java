@@ -8,10 +8,11 @@ import java.util.Map;
  *
  * @param drains by broker. A drain stays when its broker is empty, to keep new replicas away
  * @param balance whether replicas and leaders are to be evened out once
+ * @param factors the replication factors that topics are to get, by name
  */
-public record BalanceRequests(Map<Integer, Drain> drains, boolean balance) {
+public record BalanceRequests(Map<Integer, Drain> drains, boolean balance, Map<String, Integer> factors) {
     /** Nothing was asked for. */
-    public static final BalanceRequests NONE = new BalanceRequests(Map.of(), false);
+    public static final BalanceRequests NONE = new BalanceRequests(Map.of(), false, Map.of());
 
     /**
      * The options of one drain.
@@ -28,11 +29,11 @@ public record BalanceRequests(Map<Integer, Drain> drains, boolean balance) {
                 broker,
                 drain,
                 (old, asked) -> new Drain(old.unregister || asked.unregister, old.fewerRacks || asked.fewerRacks));
-        return new BalanceRequests(more, balance);
+        return new BalanceRequests(more, balance, factors);
     }
 
     /** These requests and the one to balance. */
     public BalanceRequests withBalance() {
-        return new BalanceRequests(drains, true);
+        return new BalanceRequests(drains, true, factors);
     }
 }

@@ -1,5 +1,6 @@
 package io.highwater.broker.cluster.balance.plan;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -43,6 +44,20 @@ public record ClusterState(
                 || offline.stream()
                         .filter(each -> each.broker == id && each.offlineMs >= ms)
                         .anyMatch(each -> name.equals(each.name()));
+    }
+
+    /** As if these moves had started. */
+    ClusterState with(List<Move> moves) {
+        Map<String, Move> byName = new HashMap<>();
+        moves.forEach(move -> byName.put(move.partition().name(), move));
+        List<PartitionFacts> then = new ArrayList<>(partitions);
+        if (!moves.isEmpty()) {
+            then.replaceAll(partition -> {
+                Move move = byName.get(partition.name());
+                return move == null ? partition : move.started();
+            });
+        }
+        return new ClusterState(brokers, then, steadyMs, offline);
     }
 
     /** The brokers that have a replica. */

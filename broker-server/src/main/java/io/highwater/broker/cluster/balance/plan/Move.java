@@ -4,13 +4,15 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * New replicas for one partition, or a new order of its replicas.
  *
- * @param to as many as it has now, the preferred leader first
+ * @param to the preferred leader first
  */
 public record Move(PartitionFacts partition, List<Integer> to) {
     /** The brokers that get a copy. */
@@ -21,6 +23,26 @@ public record Move(PartitionFacts partition, List<Integer> to) {
     /** The brokers that delete theirs. */
     public List<Integer> removing() {
         return without(partition.replicas(), to);
+    }
+
+    /** Whether it changes the number of replicas. */
+    public boolean changesFactor() {
+        return to.size() != partition.replicas().size();
+    }
+
+    /** The partition just after the start. */
+    PartitionFacts started() {
+        return new PartitionFacts(
+                partition.topic(),
+                partition.index(),
+                Stream.concat(to.stream(), removing().stream()).toList(),
+                adding(),
+                removing(),
+                partition.inSync(),
+                partition.leader(),
+                partition.minInSyncSetting(),
+                partition.bytes(),
+                Map.of());
     }
 
     /** What it copies. */

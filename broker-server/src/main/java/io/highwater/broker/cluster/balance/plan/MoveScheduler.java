@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,7 +18,7 @@ public final class MoveScheduler {
     /** Copies at once in the whole cluster. Their list must fit into one setting. */
     static final int MAX_RUNNING = 50;
 
-    /** New orders of replicas in one round. They copy nothing. */
+    /** New orders of replicas in one round, and as many moves that only remove some. They copy nothing. */
     static final int MAX_REORDERS = 1_000;
 
     /** A move that the controller has refused waits for so long. */
@@ -46,6 +47,7 @@ public final class MoveScheduler {
      *
      * @param elect partitions whose preferred replica is to lead
      * @param endedDrains brokers that are empty and unregistered
+     * @param endedFactors topics whose partitions all have the requested number of replicas
      * @param balanced whether the request to balance has ended. The problems of the status say what it has left uneven
      */
     public record Round(
@@ -55,6 +57,7 @@ public final class MoveScheduler {
             List<PartitionFacts> elect,
             List<Integer> unregister,
             List<Integer> endedDrains,
+            Set<String> endedFactors,
             boolean balanced) {}
 
     /** The controller has refused to start or to cancel the move of a partition. */
@@ -111,10 +114,14 @@ public final class MoveScheduler {
         Round decide(List<Running> stored) {
             goal.holds().forEach(problems::add);
             followReassignments(stored);
-            Plan plan = lastPlan.next(cluster, goal, settings, nowMs);
-            plan.stuck().forEach(stuck -> problems.add(stuck.partition(), stuck.reason()));
-            movesLeft += plan.stuck().size();
-            startMoves(plan.moves());
+            Plan factors = FactorPlanner.plan(cluster, goal, requests.factors());
+            Plan plan = lastPlan.next(cluster.with(factors.moves()), goal, settings, nowMs);
+            for (Plan each : List.of(plan, factors)) {
+                each.stuck().forEach(stuck -> problems.add(stuck.partition(), stuck.reason()));
+                movesLeft += each.stuck().size();
+            }
+            startMoves(Stream.concat(plan.moves().stream(), factors.moves().stream())
+                    .toList());
             plan.notes().forEach(problems::add);
 
             boolean balanced = requests.balance() && goal.even() && plan.moves().isEmpty() && running.isEmpty();
@@ -135,7 +142,23 @@ public final class MoveScheduler {
                     requests.drains().keySet().stream()
                             .filter(id -> !cluster.brokers().containsKey(id))
                             .toList(),
+                    endedFactors(),
                     balanced);
+        }
+
+        /** A request can be newer than the facts, so a topic that these lack is not done. */
+        private Set<String> endedFactors() {
+            Map<String, Boolean> isDone = new HashMap<>();
+            for (PartitionFacts partition : cluster.partitions()) {
+                Integer factor = requests.factors().get(partition.topic());
+                if (factor != null) {
+                    boolean hasFactor =
+                            !partition.isReassigning() && partition.replicas().size() == factor;
+                    isDone.merge(partition.topic(), hasFactor, Boolean::logicalAnd);
+                }
+            }
+            isDone.values().removeIf(done -> !done);
+            return isDone.keySet();
         }
 
         /** A reassignment is the balancer's own only if it has the target that was stored. */
@@ -152,7 +175,8 @@ public final class MoveScheduler {
                     Running own = byName.get(partition.name());
                     if (own != null && Set.copyOf(own.to()).equals(Set.copyOf(partition.target()))) {
                         follow(partition, own);
-                    } else if (!Collections.disjoint(partition.replicas(), goal.leaving(partition))) {
+                    } else if (requests.factors().containsKey(partition.topic())
+                            || !Collections.disjoint(partition.replicas(), goal.leaving(partition))) {
                         movesLeft++;
                         problems.add(partition, "a reassignment by another tool is under way");
                     }
@@ -202,6 +226,10 @@ public final class MoveScheduler {
                             || cluster.isOutFor(partition, id, settings.deadAfterMs()))) {
                 return false;
             }
+            if (partition.removing().isEmpty()) {
+                return requests.factors().getOrDefault(partition.topic(), 0)
+                        >= move.to().size();
+            }
             return move.forDrain()
                     ? !Collections.disjoint(
                             partition.removing(), requests.drains().keySet())
@@ -219,14 +247,21 @@ public final class MoveScheduler {
 
         private void startMoves(List<Move> moves) {
             List<Move> reorders = new ArrayList<>();
+            int removals = 0;
             for (Move move : moves) {
                 movesLeft++;
                 bytesLeft += move.bytes();
-                String reason = whyNotNow(move);
+                boolean onlyRemoves = move.changesFactor() && move.adding().isEmpty();
+                String reason = onlyRemoves ? null : whyNotNow(move);
                 if (reason != null) {
                     problems.add(move.partition(), reason);
                 } else if (mayTry(move.partition())) {
-                    if (move.adding().isEmpty()) {
+                    if (onlyRemoves) {
+                        if (removals++ < MAX_REORDERS) {
+                            start.add(move);
+                            onTried(move.partition());
+                        }
+                    } else if (move.adding().isEmpty()) {
                         reorders.add(move);
                     } else if (hasTurn(move)) {
                         startCopy(move);

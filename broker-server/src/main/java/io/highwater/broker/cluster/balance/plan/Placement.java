@@ -21,7 +21,7 @@ final class Placement {
         final int topic;
         final long bytes;
         final int[] before;
-        final int[] now;
+        int[] now;
 
         /** It counts, but does not move. */
         boolean fixed;
@@ -202,14 +202,28 @@ final class Placement {
     private void moveAt(Item item, int at, int to) {
         int from = item.now[at];
         item.now[at] = to;
-        bytes[from] -= item.bytes;
-        bytes[to] += item.bytes;
-        totals[from]--;
-        totals[to]++;
-        counts[item.topic][from]--;
-        counts[item.topic][to]++;
-        room[from] += item.copiesFor(from) * item.bytes;
-        room[to] -= item.copiesFor(to) * item.bytes;
+        count(item, from, -1);
+        count(item, to, 1);
+    }
+
+    /** Only for the {@link FactorPlanner}: all other code expects an item to keep its number of brokers. */
+    void add(Item item, int broker) {
+        item.now = Arrays.copyOf(item.now, item.now.length + 1);
+        item.now[item.now.length - 1] = broker;
+        count(item, broker, 1);
+    }
+
+    /** The opposite of {@link #add}. */
+    void remove(Item item, int broker) {
+        item.now = Arrays.stream(item.now).filter(each -> each != broker).toArray();
+        count(item, broker, -1);
+    }
+
+    private void count(Item item, int broker, int more) {
+        bytes[broker] += more * item.bytes;
+        totals[broker] += more;
+        counts[item.topic][broker] += more;
+        room[broker] -= item.bytes * more * item.copiesFor(broker);
     }
 
     private static int indexOf(int[] brokers, int broker) {

@@ -100,6 +100,16 @@ public record PlanPreview(
         return of(plan, cluster, goal, settings);
     }
 
+    /** The plan that gives these topics these replication factors. */
+    public static PlanPreview ofFactors(
+            Map<String, Integer> factors, ClusterState cluster, BalanceRequests requests, BalanceSettings settings) {
+        Goal goal = Goal.of(cluster, requests, settings);
+        Plan plan = FactorPlanner.plan(cluster, goal, factors);
+        MoveProblems stuck = new MoveProblems();
+        plan.stuck().forEach(each -> stuck.add(each.partition(), each.reason()));
+        return plan.stuck().isEmpty() ? of(plan, cluster, goal, settings) : refused(String.join(" ", sentences(stuck)));
+    }
+
     private static PlanPreview of(Plan plan, ClusterState cluster, Goal goal, BalanceSettings settings) {
         List<Listed> listed = new ArrayList<>();
         MoveProblems notes = new MoveProblems();

@@ -41,11 +41,11 @@ final class Planner {
     /** The controller refuses a move that names such a broker, even as one that keeps its replica. */
     private final boolean[] cordoned;
 
-    private final Placement replicas;
+    final Placement replicas;
     private boolean isEveningOut;
     private final List<Plan.Stuck> stuck = new ArrayList<>();
 
-    private Planner(ClusterState cluster, Goal goal, Map<String, String> leaderRacks) {
+    Planner(ClusterState cluster, Goal goal, Map<String, String> leaderRacks) {
         this.cluster = cluster;
         this.goal = goal;
         this.leaderRacks = leaderRacks;
@@ -121,7 +121,15 @@ final class Planner {
                 return false;
             }
         }
-        return item.copiesFor(to) == 0 ? !mustLeave(item, to) && !cordoned[to] : accepts[to];
+        return item.copiesFor(to) == 0 ? mayKeep(item, to) : accepts[to];
+    }
+
+    boolean mayKeep(Item item, int broker) {
+        return !mustLeave(item, broker) && !cordoned[broker];
+    }
+
+    int idOf(int broker) {
+        return brokers.get(broker).id();
     }
 
     private boolean mustLeave(Item item, int broker) {
@@ -245,7 +253,7 @@ final class Planner {
     }
 
     /** Says what is wrong with the first broker that would be suitable, or else {@code none}. */
-    private String whyNoTarget(Item item, IntPredicate isSuitable, String none) {
+    String whyNoTarget(Item item, IntPredicate isSuitable, String none) {
         for (int number = 0; number < brokers.size(); number++) {
             BrokerFacts broker = brokers.get(number);
             if (!leaves[number] && !item.isOn(number) && isSuitable.test(number)) {

@@ -7,12 +7,14 @@ import io.highwater.broker.cluster.balance.plan.MoveStatus.Running;
 import io.highwater.broker.config.DynamicSettings;
 import io.highwater.controlplane.BrokerView;
 import io.highwater.controlplane.ClusterImage;
+import io.highwater.controlplane.TopicView;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.common.config.ConfigResource;
 import org.jspecify.annotations.Nullable;
@@ -23,10 +25,17 @@ import org.jspecify.annotations.Nullable;
  * setting, so that two commands cannot overwrite each other.
  *
  * @param balance {@link #ASKED}, {@link #DONE}, a sentence that says why the last request has ended short of that, or null
+ * @param factorRequests also those whose topics are deleted
+ * @param factors what they ask for, by the names of the topics. If two commands have crossed, the higher one comes first
  * @param unreadable the names of the settings that are not in their format, and count as absent
  */
 public record StoredMoves(
-        Map<Integer, Drain> drains, @Nullable String balance, MoveStatus status, List<String> unreadable) {
+        Map<Integer, Drain> drains,
+        @Nullable String balance,
+        List<FactorRequest> factorRequests,
+        Map<String, Integer> factors,
+        MoveStatus status,
+        List<String> unreadable) {
     /** Where they are. */
     public static final ConfigResource RESOURCE = new ConfigResource(ConfigResource.Type.BROKER, "");
 
@@ -51,6 +60,7 @@ public record StoredMoves(
     /** Reads them from the metadata. */
     public static StoredMoves of(ClusterImage image) {
         Map<Integer, Drain> drains = new TreeMap<>();
+        List<FactorRequest> factorRequests = new ArrayList<>();
         MoveStatus status = MoveStatus.IDLE;
         List<Running> running = List.of();
         List<String> unreadable = new ArrayList<>();
@@ -62,6 +72,8 @@ public record StoredMoves(
                     drains.put(
                             Integer.valueOf(name.substring(DRAIN.length())),
                             MoveJson.read(each.getValue(), Drain.class));
+                } else if (name.startsWith(FactorRequest.PREFIX)) {
+                    factorRequests.add(FactorRequest.parse(name));
                 } else if (name.equals(STATUS)) {
                     status = MoveJson.read(each.getValue(), MoveStatus.class);
                 } else if (name.equals(RUNNING)) {
@@ -73,7 +85,15 @@ public record StoredMoves(
                 unreadable.add(name);
             }
         }
-        return new StoredMoves(drains, settings.get(BALANCE), withRunning(status, running), unreadable);
+        Map<String, Integer> factors = new TreeMap<>();
+        for (FactorRequest request : factorRequests) {
+            TopicView topic = image.topic(request.topicId());
+            if (topic != null) {
+                factors.merge(topic.name(), request.factor(), Math::max);
+            }
+        }
+        return new StoredMoves(
+                drains, settings.get(BALANCE), factorRequests, factors, withRunning(status, running), unreadable);
     }
 
     /** The name of the request to drain a broker. */
@@ -101,7 +121,19 @@ public record StoredMoves(
 
     /** What operators have asked for. */
     public BalanceRequests requests() {
-        return new BalanceRequests(drains, ASKED.equals(balance));
+        return new BalanceRequests(drains, ASKED.equals(balance), factors);
+    }
+
+    /** The requests whose topics have their factor, or are deleted. The image must not be older than they are. */
+    public List<FactorRequest> endedFactorRequests(Set<String> fulfilled, ClusterImage image) {
+        return factorRequests.stream()
+                .filter(request -> {
+                    TopicView topic = image.topic(request.topicId());
+                    return topic == null
+                            || (fulfilled.contains(topic.name())
+                                    && factors.getOrDefault(topic.name(), 0) == request.factor());
+                })
+                .toList();
     }
 
     private static MoveStatus withRunning(MoveStatus status, List<Running> running) {

@@ -50,7 +50,7 @@ final class ModelCluster {
     static final class Partition {
         final String topic;
         final int index;
-        final int factor;
+        int factor;
         List<Integer> replicas;
         List<Integer> adding = List.of();
         List<Integer> removing = List.of();
@@ -100,6 +100,7 @@ final class ModelCluster {
     final SortedMap<Integer, Broker> brokers = new TreeMap<>();
     final Map<String, Partition> partitions = new TreeMap<>();
     final Map<Integer, Drain> drains = new HashMap<>();
+    final Map<String, Integer> factors = new HashMap<>();
     boolean balance;
     boolean automatic;
     int maxMoves = 2;
@@ -180,7 +181,7 @@ final class ModelCluster {
     }
 
     BalanceRequests requests() {
-        return new BalanceRequests(Map.copyOf(drains), balance);
+        return new BalanceRequests(Map.copyOf(drains), balance, Map.copyOf(factors));
     }
 
     BalanceSettings settings() {
@@ -273,6 +274,7 @@ final class ModelCluster {
         }
         if (actions > 3) {
             round.endedDrains().forEach(drains::remove);
+            round.endedFactors().forEach(factors::remove);
             balance &= !round.balanced();
         } else {
             scheduler = new MoveScheduler();
@@ -331,7 +333,21 @@ final class ModelCluster {
         Partition partition = partitions.get(move.partition().name());
         String name = move.partition().name();
         assertThat(partition.adding).as("%s is being reassigned", name).isEmpty();
-        assertThat(move.to()).as("replicas of %s", name).doesNotHaveDuplicates().hasSize(partition.factor);
+        assertThat(move.to())
+                .as("replicas of %s", name)
+                .doesNotHaveDuplicates()
+                .hasSize(move.changesFactor() ? factors.get(partition.topic) : partition.factor);
+        if (move.to().size() < partition.factor) {
+            assertThat(move.to())
+                    .as("kept by %s", name)
+                    .contains(partition.leader)
+                    .isSubsetOf(partition.inSync);
+            assertThat(move.to()).noneMatch(id -> brokers.get(id).cordoned || drains.containsKey(id));
+            begin(partition, move.to());
+            end(partition, partition.removing);
+            reassignments++;
+            return;
+        }
         assertThat(partition.leader).as("leader of %s", name).isNotNegative();
         assertThat(move.to().stream()
                         .filter(id ->
@@ -381,13 +397,14 @@ final class ModelCluster {
         end(partition, partition.adding);
         assertThat(partition.inSync)
                 .as("in sync after the cancellation")
-                .hasSizeGreaterThanOrEqualTo(Math.min(before, partition.minInSync));
+                .hasSizeGreaterThanOrEqualTo(Math.min(before, Math.min(partition.minInSync, partition.factor)));
         assertThat(partition.leader).isNotNegative();
         reassignments++;
     }
 
     private void end(Partition partition, List<Integer> gone) {
         partition.replicas = Move.without(partition.replicas, gone);
+        partition.factor = partition.replicas.size();
         partition.inSync.removeAll(gone);
         partition.offlineSinceMs.keySet().removeAll(gone);
         partition.hasLeft.addAll(gone);
