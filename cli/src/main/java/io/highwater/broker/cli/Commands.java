@@ -31,7 +31,7 @@ public final class Commands {
 
     /** In the order of the help. Two more are only for the launchers. */
     private static final String NAMES =
-            "start format doctor verify produce consume copy redrive why drain balance can-stop backup restore"
+            "start format doctor verify produce consume copy redrive apply export why drain balance can-stop backup restore"
                     + " rebuild-index testkit version apis demo lesson cluster";
 
     private Commands() {}
@@ -188,6 +188,8 @@ public final class Commands {
             case "consume" -> ConsumeCommand::new;
             case "copy" -> CopyCommand::new;
             case "redrive" -> RedriveCommand::new;
+            case "apply" -> ApplyCommand::new;
+            case "export" -> ExportCommand::new;
             case "why" -> WhyCommand::new;
             case "drain" -> DrainCommand::new;
             case "balance" -> BalanceCommand::new;

@@ -56,7 +56,7 @@ final class AclEntries {
     private void readEntry(Field entry) {
         Map<String, Field> fields = yaml.mapping(new Field("an ACL", entry.line(), entry.value()), KEYS);
         String principal = principal(fields.get("principal"), entry);
-        String host = fields.containsKey("host") ? name(fields.get("host")) : "*";
+        String host = fields.containsKey("host") ? yaml.text(fields.get("host")) : "*";
         ResourcePattern resource = resource(fields, entry);
         List<Field> operations = new ArrayList<>();
         Stream.of("allow", "deny")

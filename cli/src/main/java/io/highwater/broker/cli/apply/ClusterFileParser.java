@@ -19,9 +19,6 @@ final class ClusterFileParser {
     static final String FACTOR = "replication.factor";
     static final String SETTINGS = "settings";
 
-    /** What Kafka's protocol and metadata records can hold. */
-    private static final int MAX_VALUE_BYTES = Short.MAX_VALUE;
-
     private final String name;
     private final Mistakes mistakes;
     private final YamlNodes yaml;
@@ -40,6 +37,12 @@ final class ClusterFileParser {
     }
 
     ClusterFile parse(String text) {
+        boolean isExported = text.startsWith(ClusterFileWriter.BEGIN, text.startsWith("\uFEFF") ? 1 : 0);
+        if (isExported && text.lines().noneMatch(line -> line.strip().equals(ClusterFileWriter.END))) {
+            throw mistakes.only(
+                    (int) text.lines().count(),
+                    "the file is cut off: export has ended it with the line \"" + ClusterFileWriter.END + "\"");
+        }
         try {
             Map<String, Field> parts = yaml.mapping(yaml.document(text), List.of("topics", "acls", "quotas"));
             Field topics = parts.get("topics");
@@ -103,8 +106,6 @@ final class ClusterFileParser {
             String value = yaml.oneOrMore(setting).stream().map(yaml::text).collect(Collectors.joining(","));
             if (SystemSettings.THROTTLED_REPLICAS.contains(setting.key())) {
                 mistakes.add(setting.line(), setting.key() + " belongs to a reassignment, and not into this file");
-            } else if (setting.key().length() + value.length() > MAX_VALUE_BYTES / 3) {
-                mistakes.add(setting.line(), Phrases.cut(setting.key()) + " is too long for a setting");
             }
             settings.put(setting.key(), new Setting(value, setting.line()));
         }

@@ -6,6 +6,7 @@ import io.highwater.coordination.history.Phrases;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.StringJoiner;
 
@@ -51,16 +52,22 @@ public final class Mistakes {
                         .orElse("; use " + String.join(", ", known));
     }
 
+    /** The first {@link #MAX_LISTED}, each after its place. */
+    List<String> lines() {
+        return found.stream()
+                .sorted(Comparator.comparingInt(Mistake::line))
+                .limit(MAX_LISTED)
+                .map(each -> Phrases.printable(file + ":" + each.line + ": " + each.cause))
+                .toList();
+    }
+
     private StartRefusedException refusal() {
         StringJoiner lines = new StringJoiner(System.lineSeparator());
         if (found.size() > 1) {
             lines.add(Phrases.printable(file) + " has " + found.size() + " mistakes"
                     + (found.size() > MAX_LISTED ? "; the first " + MAX_LISTED + " are:" : ":"));
         }
-        found.stream()
-                .sorted(Comparator.comparingInt(Mistake::line))
-                .limit(MAX_LISTED)
-                .forEach(each -> lines.add(Phrases.printable(file + ":" + each.line + ": " + each.cause)));
+        lines().forEach(lines::add);
         return new StartRefusedException(lines.toString());
     }
 }

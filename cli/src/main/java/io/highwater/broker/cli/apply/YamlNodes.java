@@ -1,6 +1,7 @@
 package io.highwater.broker.cli.apply;
 
 import io.highwater.coordination.history.Phrases;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -30,6 +31,9 @@ import org.snakeyaml.engine.v2.schema.FailsafeSchema;
 final class YamlNodes {
     /** Aliases can repeat each other, so the size of a file does not limit the work. */
     static final int MAX_VALUES = 2_000_000;
+
+    /** What Kafka's protocol and metadata records can hold. */
+    private static final int MAX_TEXT_BYTES = Short.MAX_VALUE;
 
     private static final Set<Tag> PLAIN_TAGS = Set.of(Tag.STR, Tag.NULL, Tag.MAP, Tag.SEQ);
 
@@ -124,6 +128,9 @@ final class YamlNodes {
     @Nullable
     String text(Field field) {
         ScalarNode scalar = as(ScalarNode.class, field, "a single value");
+        if (scalar != null && scalar.getValue().getBytes(StandardCharsets.UTF_8).length > MAX_TEXT_BYTES) {
+            mistakes.add(field.line, Phrases.cut(field.key) + " has more than " + MAX_TEXT_BYTES + " bytes");
+        }
         return scalar == null ? null : scalar.getValue();
     }
 

@@ -13,6 +13,7 @@ import io.highwater.broker.cluster.balance.state.StoredMoves;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -35,7 +36,10 @@ import org.jspecify.annotations.Nullable;
  * answers never go back in time. For one thread.
  */
 public final class BalanceClient implements AutoCloseable {
+    static final String UNKNOWN = "No broker of this cluster knows this command: it needs Highwater 0.4 or later.";
+
     private final ClusterConnection connection;
+    private final int preferredId;
     private @Nullable BrokerConnections connections;
     private @Nullable Node broker;
 
@@ -62,7 +66,13 @@ public final class BalanceClient implements AutoCloseable {
 
     /** Connects to nobody yet. */
     public BalanceClient(ClusterConnection connection) {
+        this(connection, -1);
+    }
+
+    /** The same, and it asks this broker first. */
+    BalanceClient(ClusterConnection connection, int preferredId) {
         this.connection = connection;
+        this.preferredId = preferredId;
     }
 
     /** Connects, and says in a sentence to which cluster. */
@@ -169,8 +179,7 @@ public final class BalanceClient implements AutoCloseable {
         if (broker != null) {
             return broker;
         }
-        Failure failure =
-                new Failure("No broker of this cluster knows this command: it needs Highwater 0.4 or later.", false);
+        Failure failure = new Failure(UNKNOWN, false);
         for (Node node : brokers()) {
             try {
                 checkCluster(node);
@@ -200,6 +209,7 @@ public final class BalanceClient implements AutoCloseable {
         known = found;
         List<Node> nodes = new ArrayList<>(found.brokers());
         Collections.shuffle(nodes);
+        nodes.sort(Comparator.comparing(node -> node.id() != preferredId));
         return nodes;
     }
 

@@ -99,6 +99,9 @@ final class BalancePrinter {
         if (StoredMoves.ASKED.equals(report.balance())) {
             say("A request to balance stands.");
         }
+        if (report.factors() != null && !report.factors().isEmpty()) {
+            say("The replication factor of " + Phrases.list(report.factors().keySet()) + " is being changed.");
+        }
         say("The automatic mode is "
                 + (report.automatic() ? "on: it balances once no broker has started or stopped for a while." : "off."));
         report.moves()

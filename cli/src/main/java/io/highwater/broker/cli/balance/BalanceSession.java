@@ -137,8 +137,15 @@ public final class BalanceSession {
         return 0;
     }
 
-    /** @param end the exit code if a report shows the end, or else null */
     private int follow(Function<BalanceReport, @Nullable Integer> end) throws InterruptedException {
+        return follow(end, "--cancel");
+    }
+
+    /**
+     * @param end the exit code if a report shows the end, or else null
+     * @param cancel what ends the request
+     */
+    int follow(Function<BalanceReport, @Nullable Integer> end, String cancel) throws InterruptedException {
         long advancedMs = Clock.SYSTEM.monotonicMs();
         MoveStatus last = MoveStatus.IDLE;
         while (true) {
@@ -161,7 +168,7 @@ public final class BalanceSession {
                 trouble = String.valueOf(e.getMessage());
             }
             if (Clock.SYSTEM.monotonicMs() - advancedMs >= PATIENCE_MS) {
-                printer.say(trouble + " The request stays, and goes on by itself when it can; --cancel ends it.");
+                printer.say(trouble + " The request stays, and goes on by itself when it can; " + cancel + " ends it.");
                 return NOT_NOW;
             }
             Thread.sleep(POLL_MS);

@@ -1,0 +1,26 @@
+package io.highwater.broker.cli.apply;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.ToLongFunction;
+
+/** Splits items into requests. */
+final class Batches {
+    private Batches() {}
+
+    /** Keeps the order. An item above the limit gets a batch of its own. */
+    static <T> List<List<T>> of(Collection<T> items, long maxWeight, ToLongFunction<T> weight) {
+        List<List<T>> batches = new ArrayList<>();
+        long sum = 0;
+        for (T item : items) {
+            sum += weight.applyAsLong(item);
+            if (batches.isEmpty() || sum > maxWeight) {
+                batches.add(new ArrayList<>());
+                sum = weight.applyAsLong(item);
+            }
+            batches.get(batches.size() - 1).add(item);
+        }
+        return batches;
+    }
+}
