@@ -321,6 +321,7 @@
     <caffeine.version>3.3.1</caffeine.version>
     <!-- Also in LivePage, and for its types in .ci/linters/package.json. -->
     <uplot.version>1.6.30</uplot.version>
+    <avro.version>1.12.2</avro.version>
     <jose4j.version>0.9.7</jose4j.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
@@ -562,6 +563,18 @@
         <groupId>com.github.ben-manes.caffeine</groupId>
         <artifactId>caffeine</artifactId>
         <version>${caffeine.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.avro</groupId>
+        <artifactId>avro</artifactId>
+        <version>${avro.version}</version>
+        <exclusions>
+          <!-- Only for Avro's container files. -->
+          <exclusion>
+            <groupId>org.apache.commons</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>org.bitbucket.b_c</groupId>

@@ -182,6 +182,7 @@
                 <relocation><pattern>com.github.luben.zstd.ZstdInputStreamNoFinalizer</pattern><shadedPattern>io.highwater.testkit.zstd.ZstdInputStreamNoFinalizer</shadedPattern></relocation>
                 <relocation><pattern>com.github.luben.zstd.ZstdOutputStreamNoFinalizer</pattern><shadedPattern>io.highwater.testkit.zstd.ZstdOutputStreamNoFinalizer</shadedPattern></relocation>
                 <relocation><pattern>org.apache.kafka</pattern><shadedPattern>${shaded}.org.apache.kafka</shadedPattern></relocation>
+                <relocation><pattern>org.apache.avro</pattern><shadedPattern>${shaded}.org.apache.avro</shadedPattern></relocation>
                 <relocation><pattern>org.jose4j</pattern><shadedPattern>${shaded}.org.jose4j</shadedPattern></relocation>
                 <relocation><pattern>META-INF/vertx/vertx-version</pattern><shadedPattern>META-INF/highwater/vertx-version</shadedPattern></relocation>
                 <!-- A web application under test would serve what is in META-INF/resources. -->
