@@ -7,9 +7,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.highwater.broker.boot.StartRefusedException;
 import java.io.ByteArrayInputStream;
+import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 
 class ClusterFileTest {
@@ -121,6 +124,20 @@ class ClusterFileTest {
                         .isInstanceOf(StartRefusedException.class)
                         .hasMessageContaining(message));
         assertThatThrownBy(() -> read(SAMPLE.getBytes(ISO_8859_1))).hasMessageContaining("f:15: this is not UTF-8");
+    }
+
+    @Test
+    void anExportThatIsCutAnywhereIsRefused() {
+        var topic = new Contents.Topic(
+                Uuid.ZERO_UUID, 12, 3, 3, 3, false, new TreeMap<>(Map.of("retention.ms", "604800000")), Map.of());
+        String whole = ClusterFileWriter.write(new TreeMap<>(Map.of("a", topic, "b", topic)), List.of(), Map.of());
+
+        assertThat(ClusterFile.parse(whole.strip(), "f").topics()).hasSize(2);
+        for (int length = 0; length < whole.strip().length(); length++) {
+            String cut = whole.substring(0, length);
+            assertThatThrownBy(() -> ClusterFile.parse(cut, "f"))
+                    .hasMessageMatching("f:\\d+: the file is (cut off|empty).*");
+        }
     }
 
     private static ClusterFile read(byte[] bytes) {

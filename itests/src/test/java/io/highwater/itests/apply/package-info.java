@@ -1,0 +1,2 @@
+/** The commands {@code apply} and {@code export}. */
+package io.highwater.itests.apply;
