@@ -90,6 +90,13 @@ check_settings() {
     check 'a large number has no exponent' prints log.retention.bytes=500000000000 render '{settings: {log.retention.bytes: 500000000000}}'
     check 'a number is not rounded' fails_with 'in quotes' render '{settings: {log.retention.ms: 9223372036854775807}}'
     check 'a name is not split at its dots' fails_with 'backslash' render '{settings: {log: {retention: {ms: 1}}}}'
+    values='apply: " # a <b>\ntopics:\n  orders: {}\n"'
+    check 'the file of apply keeps its text' prints '" # a <b>\ntopics:\n  orders: {}\n"' pod_of "$values" '.metadata.annotations["highwater.io/apply.yaml"]'
+    check 'it is mounted' prints '"apply.yaml"' pod_of "$values" '.spec.volumes[0].downwardAPI.items[].path'
+    check 'and named' prints /config/apply.yaml pod_of "$values" '.spec.containers[0].env[] | select(.name == "HIGHWATER_APPLY")'
+    check 'but only if there is one' has_no 'apply.yaml' ''
+    printf %0200001d 0 > large
+    check 'a file that is too large is refused' fails_with 'do not fit' render '{}' --set-file apply=large
     check 'an existing account is used' prints 'serviceAccountName: "own"' render '{serviceAccount: {name: own}}'
     check 'a constraint without a selector counts the pods of the release' \
         prints '[{"app.kubernetes.io/instance":"kafka","app.kubernetes.io/name":"highwater"},{"a":"b"}]' pod_of \

@@ -22,6 +22,9 @@ image:
 # Lines of server.properties. They override those of the chart, but cannot set ids, roles, listeners, directories or the
 # address of HTTP. Passwords belong in env.
 settings: {}
+# The text of a file of "highwater apply": --set-file apply=FILE. A pod is ready only when the cluster has its topics,
+# ACLs and quotas. Pods create each of them once, and change nothing that exists.
+apply: ""
 # More variables of the container, such as KAFKA_OPTS.
 env: []
 

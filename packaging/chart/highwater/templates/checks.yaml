@@ -19,6 +19,9 @@
 {{- end }}
 {{- end }}
 {{- end }}
+{{- if gt (len (.Values.apply | default "")) 200000 }}
+{{- fail "apply has more than 200,000 bytes, which do not fit into a pod's annotations; mount the file with extraVolumes, and name it in the variable HIGHWATER_APPLY" }}
+{{- end }}
 {{- $settings := .Values.settings | default dict }}
 {{- $variables := dict }}
 {{- range .Values.env }}{{ $_ := set $variables .name (.value | default "") }}{{ end }}

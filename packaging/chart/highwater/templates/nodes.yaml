@@ -31,6 +31,9 @@ spec:
           {{- .Files.Get "files/start.sh" | nindent 10 }}
         highwater.io/stop.sh: |
           {{- .Files.Get "files/stop.sh" | nindent 10 }}
+        {{- with .Values.apply }}
+        highwater.io/apply.yaml: {{ toJson . }}
+        {{- end }}
         {{- with .Values.podAnnotations }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
@@ -91,6 +94,9 @@ spec:
             - {name: CLUSTER_ID, value: {{ include "highwater.clusterId" . | quote }}}
             - {name: CONTROLLERS, value: {{ .Values.controllers | quote }}}
             - {name: DOMAIN, value: {{ include "highwater.domain" . | quote }}}
+            {{- if .Values.apply }}
+            - {name: HIGHWATER_APPLY, value: /mnt/shared/config/apply.yaml}
+            {{- end }}
             {{- if $hasRacks }}
             - {name: CHART_ZONE, valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}}
             {{- end }}
@@ -160,7 +166,7 @@ spec:
         - name: settings
           downwardAPI:
             items:
-              {{- range list "server.properties" "start.sh" "stop.sh" }}
+              {{- range list "server.properties" "start.sh" "stop.sh" (and .Values.apply "apply.yaml") | compact }}
               - {path: {{ . }}, fieldRef: {fieldPath: "metadata.annotations['highwater.io/{{ . }}']"}}
               {{- end }}
         - {name: tmp, emptyDir: {}}

@@ -7,6 +7,9 @@ public final class MoveSettings {
     /** The start of the names under which the balancer stores its requests and status. Clients cannot read those. */
     public static final String STORED = "highwater.moves.";
 
+    /** The start of the names under which a cluster remembers what it was prepared with. They are guarded alike. */
+    public static final String PREPARED = STORED + "prepared.";
+
     /** Those that start moves. The balancer's other settings only limit moves. */
     public static final List<String> TRIGGERS = List.of(
             "highwater.balance.auto.enable", "highwater.balance.dead.after.ms", "highwater.balance.leader.racks");

@@ -36,6 +36,7 @@ final class AnnotatedCluster {
     /** Whether the cluster can only start with the properties of an application. */
     static boolean hasPlaceholders(HighwaterCluster wanted) {
         return !wanted.configLocation().isEmpty()
+                || wanted.apply().contains("${")
                 || Arrays.stream(wanted.topics()).anyMatch(topic -> topic.contains("${"))
                 || Arrays.stream(wanted.config()).anyMatch(setting -> hasPlaceholder(setting, wanted));
     }
@@ -75,6 +76,6 @@ final class AnnotatedCluster {
         for (String topic : wanted.topics()) {
             builder.topic(inTopic.apply(topic), wanted.partitions());
         }
-        return builder;
+        return wanted.apply().isEmpty() ? builder : builder.apply(inSetting.apply(wanted.apply()));
     }
 }

@@ -127,11 +127,9 @@ final class ClusterInspection {
                 .orElse(0);
     }
 
-    static boolean hasOwnSettings(List<TestBroker> brokers, String topic) {
+    static Map<String, String> ownSettings(List<TestBroker> brokers, String topic) {
         ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
-        return newestImage(brokers)
-                .filter(image -> !image.config(resource).isEmpty())
-                .isPresent();
+        return newestImage(brokers).map(image -> image.config(resource)).orElse(Map.of());
     }
 
     /** Null if enough controllers run to change metadata. */

@@ -10,8 +10,10 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.GroupListing;
@@ -22,12 +24,14 @@ import org.apache.kafka.clients.admin.UserScramCredentialAlteration;
 import org.apache.kafka.clients.admin.UserScramCredentialDeletion;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.GroupNotEmptyException;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.errors.SecurityDisabledException;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
 
 /** Deletes what clients have made in a cluster, while it runs, in one of two ways. */
@@ -45,29 +49,25 @@ final class ClusterReset {
     }
 
     /** See {@link HighwaterTestCluster#clear}. */
-    void clear(List<NewTopic> declared) {
+    void clear(Declared declared) {
         cluster.awaitSameMetadata();
-        deleteUsers();
+        resetUsers(declared);
         Set<String> emptied = new TopicEmptying(cluster, admin).run();
         topics.onEmptied(emptied);
         deleteGroups(MemberConnections.RECONNECT_MS);
-        topics.create(declared.stream()
+        topics.create(declared.topics().stream()
                 .filter(topic -> !emptied.contains(topic.name()))
                 .toList());
         cluster.awaitSameMetadata();
     }
 
-    /**
-     * See {@link HighwaterTestCluster#reset}.
-     *
-     * @param declared the topics with which the cluster has started, with their numbers of partitions
-     */
-    void reset(List<NewTopic> declared) {
+    /** See {@link HighwaterTestCluster#reset}. */
+    void reset(Declared declared) {
         topics.onEmptied(Set.of());
         // Internal topics are not listed: they hold what is deleted below.
         Set<String> names = new HashSet<>(await(admin.listTopics().names(), "list the topics"));
         List<NewTopic> missing = new ArrayList<>();
-        for (NewTopic topic : declared) {
+        for (NewTopic topic : declared.topics()) {
             if (names.contains(topic.name()) && isAsDeclared(topic) && empty(topic.name())) {
                 names.remove(topic.name());
             } else {
@@ -76,7 +76,7 @@ final class ClusterReset {
         }
         topics.delete(names);
         deleteGroups(0);
-        deleteUsers();
+        resetUsers(declared);
         // Until then a broker may take records for a deleted topic from a client that means a new one of that name.
         cluster.awaitSameMetadata();
         topics.create(missing);
@@ -86,7 +86,8 @@ final class ClusterReset {
     private boolean isAsDeclared(NewTopic topic) {
         String name = topic.name();
         return cluster.partitionCount(name) == topic.numPartitions()
-                && !ClusterInspection.hasOwnSettings(cluster.brokers(), name)
+                && ClusterInspection.ownSettings(cluster.brokers(), name)
+                        .equals(Objects.requireNonNullElse(topic.configs(), Map.of()))
                 && IntStream.range(0, topic.numPartitions()).allMatch(partition -> {
                     PartitionState state = cluster.state(name, partition);
                     ReplicaState leader = state.replica(state.leader());
@@ -120,8 +121,8 @@ final class ClusterReset {
                         GroupIdNotFoundException.class));
     }
 
-    /** Deletes passwords, ACLs and quotas. */
-    private void deleteUsers() {
+    /** Deletes passwords, and makes the ACLs and quotas the declared ones. Those never lapse in between. */
+    private void resetUsers(Declared declared) {
         List<UserScramCredentialAlteration> passwords = new ArrayList<>();
         await(admin.describeUserScramCredentials().all(), "list the users").forEach((user, description) -> {
             for (ScramCredentialInfo password : description.credentialInfos()) {
@@ -131,19 +132,38 @@ final class ClusterReset {
         if (!passwords.isEmpty()) {
             await(admin.alterUserScramCredentials(passwords).all(), "delete the passwords");
         }
-        awaitUnless(
-                admin.deleteAcls(List.of(AclBindingFilter.ANY)).all(),
-                "delete the ACLs",
-                SecurityDisabledException.class);
-        List<ClientQuotaAlteration> quotas = new ArrayList<>();
+        resetAcls(declared.acls());
+        resetQuotas(declared.quotas());
+    }
+
+    private void resetAcls(List<AclBinding> declared) {
+        List<AclBindingFilter> others = List.of(AclBindingFilter.ANY);
+        if (!declared.isEmpty()) {
+            await(admin.createAcls(declared).all(), "create the ACLs");
+            cluster.awaitSameMetadata();
+            others = await(admin.describeAcls(AclBindingFilter.ANY).values(), "list the ACLs").stream()
+                    .filter(Predicate.not(Set.copyOf(declared)::contains))
+                    .map(AclBinding::toFilter)
+                    .toList();
+        }
+        awaitUnless(admin.deleteAcls(others).all(), "delete the ACLs", SecurityDisabledException.class);
+    }
+
+    private void resetQuotas(Map<ClientQuotaEntity, Map<String, Double>> declared) {
+        Map<ClientQuotaEntity, Map<String, ClientQuotaAlteration.Op>> changes = new HashMap<>();
         await(admin.describeClientQuotas(ClientQuotaFilter.all()).entities(), "list the quotas")
-                .forEach((entity, limits) -> quotas.add(new ClientQuotaAlteration(
-                        entity,
-                        limits.keySet().stream()
-                                .map(name -> new ClientQuotaAlteration.Op(name, null))
-                                .toList())));
+                .forEach((entity, limits) -> limits.keySet()
+                        .forEach(name -> changes.computeIfAbsent(entity, key -> new HashMap<>())
+                                .put(name, new ClientQuotaAlteration.Op(name, null))));
+        declared.forEach((entity, limits) ->
+                limits.forEach((name, value) -> changes.computeIfAbsent(entity, key -> new HashMap<>())
+                        .put(name, new ClientQuotaAlteration.Op(name, value))));
+        List<ClientQuotaAlteration> quotas = changes.entrySet().stream()
+                .map(each ->
+                        new ClientQuotaAlteration(each.getKey(), each.getValue().values()))
+                .toList();
         if (!quotas.isEmpty()) {
-            await(admin.alterClientQuotas(quotas).all(), "delete the quotas");
+            await(admin.alterClientQuotas(quotas).all(), "reset the quotas");
         }
     }
 }

@@ -55,6 +55,12 @@ public @interface HighwaterCluster {
      */
     int partitions() default 0;
 
+    /**
+     * A file of {@code highwater apply}, as {@code classpath:NAME} or {@code file:PATH}. Its topics, ACLs and quotas exist
+     * from the start, and {@link HighwaterTestCluster#reset} keeps them.
+     */
+    String apply() default "";
+
     /** The port for clients of each broker. By default, or with 0, it is any free one. */
     int[] ports() default {};
 

@@ -1,6 +1,11 @@
 package io.highwater.testkit;
 
+import io.highwater.broker.boot.Preparation;
+import io.highwater.broker.cli.apply.ClusterFile;
+import io.highwater.broker.cli.prepare.FilePreparation;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -62,7 +67,8 @@ public final class HighwaterTestCluster implements AutoCloseable {
     private final OwnClients own = new OwnClients(this::innerServers);
     private final TestTopics topics = new TestTopics(this, own, connected);
     private final SharedClients clients = new SharedClients();
-    private final List<NewTopic> declared;
+    private final Declared declared;
+    private final @Nullable Preparation preparation;
     private final String host;
     private final Map<String, String> common;
     private final @Nullable MeterRegistry registry;
@@ -82,8 +88,11 @@ public final class HighwaterTestCluster implements AutoCloseable {
     private @Nullable TestBroker separateController;
 
     private HighwaterTestCluster(Builder builder) {
+        Declared named = new Declared(builder.declaredTopics());
+        ClusterFile file = builder.file;
+        this.declared = file == null ? named : named.with(file, TestSettings.defaultPartitions(builder.settings));
+        this.preparation = file == null ? null : builder.preparation(file);
         this.network = new TestNetwork(connected, builder.isKafka3);
-        this.declared = builder.declaredTopics();
         this.ownsDirectory = builder.directory == null;
         this.directory = builder.directory == null ? Directories.temporary() : builder.directory;
         this.common = TestSettings.common(builder.brokers, builder.settings);
@@ -115,7 +124,7 @@ public final class HighwaterTestCluster implements AutoCloseable {
             }
             startAll();
             broker(firstId).warnOfIgnoredSettings();
-            topics.create(declared.stream()
+            topics.create(builder.declaredTopics().stream()
                     .filter(topic -> partitionCount(topic.name()) == 0)
                     .toList());
             FirstStart.onServing();
@@ -142,8 +151,10 @@ public final class HighwaterTestCluster implements AutoCloseable {
                     "the brokers have the ids 1, 2 and so on; leave the setting node.id out");
         }
         TestListeners listeners = new TestListeners(settings, host, port);
-        return new TestBroker(
+        TestBroker broker = new TestBroker(
                 id, directory.resolve("broker-" + id), settings, listeners, network, events, registry, brokers);
+        broker.prepareWith(preparation);
+        return broker;
     }
 
     /**
@@ -546,7 +557,8 @@ public final class HighwaterTestCluster implements AutoCloseable {
 
     /**
      * Prepares the cluster for the next test, while clients stay connected. Ends all faults, starts stopped brokers,
-     * empties every topic, and deletes groups, ACLs, quotas and passwords of users.
+     * empties every topic, and deletes groups, ACLs, quotas and passwords of users. What the file of
+     * {@link Builder#apply(Path)} has made stays.
      *
      * <p>Topics keep their partitions and settings, and their offsets and epochs go on: clients see what they see when
      * records expire. {@code createTopic} takes such a topic over, unless it asks for fewer partitions or another number
@@ -564,7 +576,8 @@ public final class HighwaterTestCluster implements AutoCloseable {
      * Deletes all topics, groups, ACLs, quotas and passwords of users, while the brokers run. A group that has connected
      * members stays. Faults stay too: see {@link #endFaults}. Prefer {@link #clear} if clients stay connected.
      *
-     * <p>Topics of the annotation or the builder stay, without their records. Their offsets go on, so a connected
+     * <p>The ACLs and quotas of the file of {@link Builder#apply(Path)} stay. So do its topics, and those of the
+     * annotation or the builder, without their records. Their offsets go on, so a connected
      * consumer that has read them all notices nothing. One that is compacted, has an open transaction or records that
      * are not yet replicated, or has got other settings or partitions is deleted and created again.
      *
@@ -661,14 +674,14 @@ public final class HighwaterTestCluster implements AutoCloseable {
     }
 
     List<String> declaredNames() {
-        return declared.stream().map(NewTopic::name).toList();
+        return declared.topics().stream().map(NewTopic::name).toList();
     }
 
     /** Those of the first declared topic, or else {@code num.partitions}. */
     int defaultPartitions() {
-        return declared.isEmpty()
+        return declared.topics().isEmpty()
                 ? TestSettings.defaultPartitions(common)
-                : declared.get(0).numPartitions();
+                : declared.topics().get(0).numPartitions();
     }
 
     private String innerServers() {
@@ -715,6 +728,7 @@ public final class HighwaterTestCluster implements AutoCloseable {
         private List<Integer> ports = List.of();
         private List<String> advertised = List.of();
         private final Map<String, Integer> topics = new LinkedHashMap<>();
+        private @Nullable ClusterFile file;
         private @Nullable Path directory;
         private @Nullable MeterRegistry registry;
         private final Map<String, String> settings = new HashMap<>();
@@ -754,6 +768,42 @@ public final class HighwaterTestCluster implements AutoCloseable {
             }
             topics.put(name, partitions);
             return this;
+        }
+
+        /**
+         * Prepares the cluster with a file of {@code highwater apply}. Its topics, ACLs and quotas exist from the start,
+         * and {@link HighwaterTestCluster#reset} keeps them.
+         *
+         * @throws io.highwater.broker.boot.StartRefusedException with the line and cause of each mistake
+         */
+        public Builder apply(Path yaml) {
+            return apply(ClusterFile.read(yaml));
+        }
+
+        /** As {@link #apply(Path)}, with a file that is named as {@code classpath:NAME} or {@code file:PATH}. */
+        public Builder apply(String location) {
+            try (InputStream yaml = SettingTexts.open(location)) {
+                return apply(ClusterFile.read(yaml, location));
+            } catch (IOException e) {
+                throw new IllegalArgumentException("cannot read " + location + ": " + e.getMessage(), e);
+            }
+        }
+
+        private Builder apply(ClusterFile read) {
+            if (file != null) {
+                throw new IllegalStateException("a cluster takes one file, and this one has " + file.name());
+            }
+            file = read;
+            return this;
+        }
+
+        private Preparation preparation(ClusterFile read) {
+            FilePreparation preparation = new FilePreparation(List.of(read));
+            preparation.checkBrokers(brokers);
+            Map<String, String> ofFirst = new HashMap<>(settings);
+            ofFirst.putAll(settingsOfBroker.getOrDefault(1, Map.of()));
+            preparation.checkSettings(ofFirst);
+            return preparation;
         }
 
         /** The port for clients of each broker. By default, or with 0, it is any free one. */

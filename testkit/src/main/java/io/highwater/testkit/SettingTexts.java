@@ -68,7 +68,8 @@ final class SettingTexts {
         }
     }
 
-    private static InputStream open(String location) throws IOException {
+    /** @param location as for {@link #read} */
+    static InputStream open(String location) throws IOException {
         if (!location.startsWith(CLASS_PATH) && location.contains(":")) {
             return URI.create(location.replace(" ", "%20").replace(File.separatorChar, '/'))
                     .toURL()

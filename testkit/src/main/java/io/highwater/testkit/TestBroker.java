@@ -2,7 +2,9 @@ package io.highwater.testkit;
 
 import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.boot.Broker;
+import io.highwater.broker.boot.NodeHost;
 import io.highwater.broker.boot.NodeInspection;
+import io.highwater.broker.boot.Preparation;
 import io.highwater.broker.boot.StartRefusedException;
 import io.highwater.broker.boot.StopRequest;
 import io.highwater.broker.boot.TestHooks;
@@ -84,6 +86,7 @@ public final class TestBroker {
     /** Since {@link #damage} it checks all that it reads, so that no consumer gets a damaged batch. */
     private volatile boolean isDamaged;
 
+    private @Nullable Preparation preparation;
     private @Nullable DiskBrake brake;
     private @Nullable EventLoopPause pause;
     private @Nullable ScheduledFuture<?> endOfPause;
@@ -113,6 +116,11 @@ public final class TestBroker {
     /** Adds default settings. To be called before the first start. */
     void configure(Map<String, String> more) {
         more.forEach(settings::putIfAbsent);
+    }
+
+    /** For each start from now on. */
+    void prepareWith(@Nullable Preparation steps) {
+        preparation = steps;
     }
 
     /** The node id. */
@@ -214,13 +222,15 @@ public final class TestBroker {
                     config,
                     "a test",
                     stopRequest,
-                    new TestHooks(
-                            this::intercept,
-                            destination -> network.relayTo(id, destination),
-                            Authorizer.ALLOWS_EVERYTHING,
-                            listener -> events.recording(id, listener),
-                            restores * PRODUCER_IDS_BETWEEN_RESTORES,
-                            () -> isDamaged));
+                    NodeHost.ofTest(
+                            new TestHooks(
+                                    this::intercept,
+                                    destination -> network.relayTo(id, destination),
+                                    Authorizer.ALLOWS_EVERYTHING,
+                                    listener -> events.recording(id, listener),
+                                    restores * PRODUCER_IDS_BETWEEN_RESTORES,
+                                    () -> isDamaged),
+                            preparation));
             running = broker;
             if (registry != null) {
                 broker.addMetersTo(registry);

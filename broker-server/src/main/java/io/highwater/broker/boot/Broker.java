@@ -1,6 +1,5 @@
 package io.highwater.broker.boot;
 
-import io.highwater.broker.api.RequestInterceptor;
 import io.highwater.broker.api.RequestRouter;
 import io.highwater.broker.api.configs.DynamicConfigListener;
 import io.highwater.broker.config.BrokerConfig;
@@ -62,6 +61,7 @@ public final class Broker {
     private final Waits waits;
     private final StartSteps steps;
     private final NodeAssembly parts;
+    private final @Nullable Preparation preparation;
     private final Readiness readiness = new Readiness();
     private final Map<String, Integer> ports = new LinkedHashMap<>();
 
@@ -71,6 +71,7 @@ public final class Broker {
     private Broker(BrokerConfig config, String origin, StopRequest stopRequest, NodeHost host, boolean isDryRun) {
         this.config = config;
         this.isDryRun = isDryRun;
+        this.preparation = host.preparation();
         this.origin = origin;
         this.stopRequest = stopRequest;
         this.waits = waits(config, stopRequest);
@@ -95,10 +96,9 @@ public final class Broker {
         return started(new Broker(config, origin, stopRequest, NodeHost.PLAIN, false));
     }
 
-    /** Like {@link #start(BrokerConfig, String, StopRequest)}, with an interceptor for the requests of all listeners. */
-    public static Broker start(
-            BrokerConfig config, String origin, StopRequest stopRequest, RequestInterceptor requests) {
-        return started(new Broker(config, origin, stopRequest, new NodeHost(requests, false, null), false));
+    /** Like {@link #start(BrokerConfig, String, StopRequest)}, with what the program that runs the node adds. */
+    public static Broker start(BrokerConfig config, String origin, StopRequest stopRequest, NodeHost host) {
+        return started(new Broker(config, origin, stopRequest, host, false));
     }
 
     /**
@@ -107,8 +107,7 @@ public final class Broker {
      * @param testHooks lets the test intervene
      */
     public static Broker start(BrokerConfig config, String origin, StopRequest stopRequest, TestHooks testHooks) {
-        return started(
-                new Broker(config, origin, stopRequest, new NodeHost(testHooks.requests(), true, testHooks), false));
+        return start(config, origin, stopRequest, NodeHost.ofTest(testHooks, null));
     }
 
     /**
@@ -312,8 +311,10 @@ public final class Broker {
                 lifecycle.caughtUp());
         readiness.setNotReady(() -> "it is opening its logs: " + broker.loadProgress());
         waits.starting(() -> "the logs to open", broker.loaded().toCompletionStage());
+        TopicGate gate =
+                preparation != null && preparation.beforeListeners(starting(node, broker)) ? new TopicGate() : null;
         BrokerListeners listeners = new BrokerListeners(
-                node, node.intercepted(broker.clientRouter(), status.interceptor()), waits, status::onListeners);
+                node, node.intercepted(broker.clientRouter(), gate, status.interceptor()), waits, status::onListeners);
         steps.done("the listeners", () -> listeners.closeAll(false), () -> listeners.closeAll(true));
         listeners.start(held);
         broker.healthWatch().start(listeners::turnClientsAway, listeners::disconnectClients);
@@ -321,11 +322,24 @@ public final class Broker {
         // This is undone first: while leaderships move to other brokers, the listeners still tell clients about it.
         steps.done("leading partitions", broker.controlledShutdown(waits)::run, () -> {});
         waits.starting(() -> "the controller to unfence this broker", lifecycle.readyToUnfence());
+        if (preparation != null) {
+            preparation.beforeReady(starting(node, broker));
+        }
+        if (gate != null) {
+            waits.starting(
+                    () -> "the new partitions to open",
+                    broker.partitionsApplied().toCompletionStage());
+            gate.open();
+        }
         inside = new NodeInspection(node, broker::partition, broker::partitionsApplied, broker::setDiskFaults);
         readiness.addWait(
                 Cause.BROKER_FENCED,
                 "this broker's session with the controller",
                 () -> lifecycle.fenced() ? "the controller has fenced it" : null);
+    }
+
+    private StartingBroker starting(NodeParts node, BrokerAssembly broker) {
+        return new StartingBroker(node, broker.stateLimit(), waits, readiness);
     }
 
     /**

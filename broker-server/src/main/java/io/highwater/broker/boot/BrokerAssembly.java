@@ -10,6 +10,7 @@ import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.coordinator.Coordinators;
 import io.highwater.broker.disk.DiskFaults;
 import io.highwater.broker.limits.StateKind;
+import io.highwater.broker.limits.StateLimit;
 import io.highwater.broker.metrics.BrokerStateMetrics;
 import io.highwater.broker.observe.status.StateCensus;
 import io.highwater.broker.partition.Partition;
@@ -141,6 +142,10 @@ final class BrokerAssembly {
     /** How this broker gives up its partitions before it stops. */
     ControlledShutdown controlledShutdown(Waits waits) {
         return new ControlledShutdown(node, replicas, unconfirmed, stopNotice, waits);
+    }
+
+    StateLimit stateLimit() {
+        return limits.limit();
     }
 
     HealthWatch healthWatch() {

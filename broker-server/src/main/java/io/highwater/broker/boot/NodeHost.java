@@ -12,16 +12,28 @@ import org.jspecify.annotations.Nullable;
  * @param requests intercepts the requests of all listeners; null for none
  * @param sharesJvm whether the heap and the MBean server belong to others too
  * @param test null outside tests
+ * @param preparation null for none
  */
-record NodeHost(
+public record NodeHost(
         @Nullable RequestInterceptor requests,
         boolean sharesJvm,
-        @Nullable TestHooks test) {
-    static final NodeHost PLAIN = new NodeHost(null, false, null);
+        @Nullable TestHooks test,
+        @Nullable Preparation preparation) {
+    static final NodeHost PLAIN = ofProcess(null, null);
+
+    /** For the only node of a process. */
+    public static NodeHost ofProcess(@Nullable RequestInterceptor requests, @Nullable Preparation preparation) {
+        return new NodeHost(requests, false, null, preparation);
+    }
+
+    /** For a node in the JVM of a test. */
+    public static NodeHost ofTest(TestHooks hooks, @Nullable Preparation preparation) {
+        return new NodeHost(hooks.requests(), true, hooks, preparation);
+    }
 
     /** For a node that runs only for a moment, before the real one. */
     static NodeHost passing(RequestInterceptor requests) {
-        return new NodeHost(requests, true, null);
+        return new NodeHost(requests, true, null, null);
     }
 
     PeerAddresses peerAddresses() {

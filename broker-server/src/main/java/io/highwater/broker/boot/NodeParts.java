@@ -15,7 +15,9 @@ import io.highwater.controlplane.access.PluginThreads;
 import io.highwater.controlplane.monitoring.TelemetryExporters;
 import io.highwater.wire.api.ListenerRole;
 import io.vertx.core.Vertx;
+import java.util.Objects;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The parts that every node has, for all roles. */
@@ -37,21 +39,13 @@ record NodeParts(
         return new ConfigsServices(live, controlPlane, network.longWork(), PluginThreads.pool("settings", 2), role);
     }
 
-    /** Adds the host's interceptor to a router. */
-    RequestRouter intercepted(RequestRouter router) {
-        return intercepted(router, null);
-    }
-
-    /** The same, with {@code inner} after the host's interceptor. */
-    RequestRouter intercepted(RequestRouter router, @Nullable RequestInterceptor inner) {
-        RequestInterceptor outer = host.requests();
-        EventLoops loops = new EventLoops(vertx);
-        if (outer == null || inner == null) {
-            RequestInterceptor only = outer == null ? inner : outer;
-            return only == null ? router : router.intercepted(only, loops::here);
-        }
-        return router.intercepted(
-                (request, loop, onward) -> outer.intercept(request, loop, () -> inner.intercept(request, loop, onward)),
-                loops::here);
+    /** Adds the host's interceptor to a router, and after it those of {@code inner} that are not null. */
+    RequestRouter intercepted(RequestRouter router, @Nullable RequestInterceptor... inner) {
+        return Stream.concat(
+                        Stream.ofNullable(host.requests()), Stream.of(inner).filter(Objects::nonNull))
+                .reduce((first, second) -> (request, loop, onward) ->
+                        first.intercept(request, loop, () -> second.intercept(request, loop, onward)))
+                .map(all -> router.intercepted(all, new EventLoops(vertx)::here))
+                .orElse(router);
     }
 }

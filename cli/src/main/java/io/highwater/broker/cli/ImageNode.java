@@ -1,16 +1,21 @@
 package io.highwater.broker.cli;
 
+import io.highwater.broker.api.RequestInterceptor;
 import io.highwater.broker.api.configs.Kafka3Topics;
 import io.highwater.broker.boot.Broker;
 import io.highwater.broker.boot.Node;
 import io.highwater.broker.boot.NodeFormatting;
+import io.highwater.broker.boot.NodeHost;
+import io.highwater.broker.boot.Preparation;
 import io.highwater.broker.boot.Reason;
 import io.highwater.broker.boot.StartRefusedException;
 import io.highwater.broker.boot.StopRequest;
+import io.highwater.broker.cli.apply.ClusterFile;
 import io.highwater.broker.cli.image.FirstUser;
 import io.highwater.broker.cli.image.ImageFormat;
 import io.highwater.broker.cli.image.ImageSettings;
 import io.highwater.broker.cli.image.StoredPasswords;
+import io.highwater.broker.cli.prepare.FilePreparation;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.controlplane.ControlPlaneException;
 import io.highwater.controlplane.format.FirstMetadata;
@@ -20,12 +25,19 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** The node that a container describes. {@code doctor} and {@code start} get the same configuration from it. */
-record ImageNode(ImageSettings settings, ImageFormat format, BrokerConfig config) {
+record ImageNode(
+        ImageSettings settings,
+        ImageFormat format,
+        BrokerConfig config,
+        @Nullable Preparation preparation) {
     static ImageNode of(ImageSettings settings) {
         ImageFormat format = settings.format();
-        return new ImageNode(settings, format, settings.config(format));
+        BrokerConfig config = settings.config(format);
+        List<ClusterFile> files = settings.preparingFiles();
+        return new ImageNode(settings, format, config, files.isEmpty() ? null : FilePreparation.ofNode(files, config));
     }
 
     /** Returns the exit code of {@code doctor}. */
@@ -53,13 +65,9 @@ record ImageNode(ImageSettings settings, ImageFormat format, BrokerConfig config
 
     /** Starts the formatted node. A broker from ZooKeeper's time takes the settings of topics that Kafka 3 took. */
     Broker start(StopRequest stop) {
-        return settings.isLoneBroker()
-                ? Broker.start(
-                        config,
-                        settings.origin(),
-                        stop,
-                        (request, loop, onward) -> Kafka3Topics.answer(request.body(), onward))
-                : Broker.start(config, settings.origin(), stop);
+        RequestInterceptor requests =
+                settings.isLoneBroker() ? (request, loop, onward) -> Kafka3Topics.answer(request.body(), onward) : null;
+        return Broker.start(config, settings.origin(), stop, NodeHost.ofProcess(requests, preparation));
     }
 
     /** What only the metadata of the running node show. */

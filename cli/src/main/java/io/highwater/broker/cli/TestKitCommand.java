@@ -3,6 +3,7 @@ package io.highwater.broker.cli;
 import io.highwater.broker.boot.Reason;
 import io.highwater.broker.boot.StartRefusedException;
 import io.highwater.broker.config.InvalidSettingException;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,7 @@ final class TestKitCommand extends Command {
     private final Option<String> topic = text(
             "--topic NAME[:PARTITIONS]",
             "a topic that exists from the start, and that a reset only empties; can be repeated");
+    private final Option<Path> apply = StartCommand.applyOption(this);
     private final Option<String> set =
             option("--set NAME=VALUE", "a setting of all brokers; can be repeated", Values::setting);
     private final Option<String> host = text(
@@ -77,7 +79,14 @@ final class TestKitCommand extends Command {
         int firstPort = number(basePort, DEFAULT_PORT, 0, MAX_PORT + 1 - count);
         int http = number(httpPort, DEFAULT_HTTP_PORT, 0, MAX_PORT);
         return new TestKitPlugin.Wanted(
-                count, host.or(DEFAULT_HOST), firstPort, http, advertise.or(List.of()), topics, Values.settings(set));
+                count,
+                host.or(DEFAULT_HOST),
+                firstPort,
+                http,
+                advertise.or(List.of()),
+                topics,
+                Values.settings(set),
+                StartCommand.fileOf(apply));
     }
 
     private static int number(Option<String> option, int otherwise, int min, int max) throws WrongUsageException {

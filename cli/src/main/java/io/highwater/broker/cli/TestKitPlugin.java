@@ -1,8 +1,10 @@
 package io.highwater.broker.cli;
 
 import java.io.PrintStream;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Runs the test kit as a process. Found by {@link java.util.ServiceLoader}, and only by {@code highwater testkit}. */
 public interface TestKitPlugin {
@@ -13,6 +15,7 @@ public interface TestKitPlugin {
      * @param httpPort 0 for a free one
      * @param advertised empty for the addresses on which the brokers listen
      * @param topics with their numbers of partitions; 0 for the default
+     * @param apply the file that prepares the cluster; null for none
      */
     record Wanted(
             int brokers,
@@ -21,7 +24,8 @@ public interface TestKitPlugin {
             int httpPort,
             List<String> advertised,
             Map<String, Integer> topics,
-            Map<String, String> settings) {}
+            Map<String, String> settings,
+            @Nullable Path apply) {}
 
     /** Returns when the brokers and HTTP serve, and prints their addresses. Closing the result deletes all data. */
     AutoCloseable start(Wanted wanted, PrintStream out);

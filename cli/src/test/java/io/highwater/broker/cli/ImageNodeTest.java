@@ -378,7 +378,7 @@ class ImageNodeTest {
         ImageNode node = ImageNode.of(container.read(Purpose.START_SAVED, null, variables));
         Map<String, String> moved = new HashMap<>(node.config().fromFile());
         moved.replaceAll((name, value) -> value.replace("127.0.0.1:9093", "127.0.0.1:" + controllerPort));
-        return new ImageNode(node.settings(), node.format(), BrokerConfig.of(moved));
+        return new ImageNode(node.settings(), node.format(), BrokerConfig.of(moved), node.preparation());
     }
 
     private static void format(ImageNode node) throws Exception {

@@ -75,7 +75,8 @@ final class RestoredRecords implements Consumer<ApiMessageAndVersion> {
             case TOPIC -> false;
             case BROKER ->
                 config.resourceName().isEmpty()
-                        && !config.name().startsWith(MoveSettings.STORED)
+                        && (!config.name().startsWith(MoveSettings.STORED)
+                                || config.name().startsWith(MoveSettings.PREPARED))
                         && !config.name().startsWith(RestoredCluster.SUSPENDED_PREFIX)
                         && !config.name().equals(RestoredCluster.UNFINISHED_SETTING);
             default -> true;

@@ -48,7 +48,7 @@ record ClusterRoutes(HighwaterTestCluster cluster, FaultRoutes faults) {
                 });
         routes.change(
                 "POST /reset",
-                "Does the same as /clear, and also deletes all topics except those named with --topic",
+                "Does the same as /clear, and also deletes all topics except those of --topic and --apply",
                 Nothing.class,
                 (path, none) -> {
                     faults.endAll();

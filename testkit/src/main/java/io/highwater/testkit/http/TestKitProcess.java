@@ -6,6 +6,7 @@ import io.highwater.broker.cli.logging.Logging;
 import io.highwater.broker.observe.http.Json;
 import io.highwater.testkit.HighwaterTestCluster;
 import java.io.PrintStream;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.slf4j.LoggerFactory;
 
@@ -33,6 +34,7 @@ public final class TestKitProcess implements TestKitPlugin {
                         .toArray());
         wanted.settings().forEach(builder::config);
         wanted.topics().forEach(builder::topic);
+        Optional.ofNullable(wanted.apply()).ifPresent(builder::apply);
         HighwaterTestCluster cluster = builder.start();
         try {
             KitServer server = new KitServer(cluster, wanted.host(), wanted.httpPort());

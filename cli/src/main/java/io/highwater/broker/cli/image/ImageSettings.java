@@ -1,5 +1,6 @@
 package io.highwater.broker.cli.image;
 
+import io.highwater.broker.cli.apply.ClusterFile;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.InvalidSettingException;
 import io.highwater.broker.config.Listeners;
@@ -120,6 +121,11 @@ public final class ImageSettings {
     /** The SCRAM users that the variables name, also on a node that does not store them. */
     public List<FirstUser> scramUsers() {
         return bitnami.firstUsers();
+    }
+
+    /** Reads the topics, ACLs and quotas that the variables name. */
+    public List<ClusterFile> preparingFiles() {
+        return PreparingFiles.of(null, variables.all());
     }
 
     /** Describes where the settings come from. */

@@ -47,7 +47,7 @@ final class ImageVariables {
 
     /** Those that the launcher or another class reads, and two that say nothing. */
     private static final Pattern NO_SETTING =
-            Pattern.compile("KAFKA_(BROKER_ID|(KRAFT_)?CLUSTER_ID|ENABLE_KRAFT|VERSION"
+            Pattern.compile("KAFKA_(BROKER_ID|(KRAFT_)?CLUSTER_ID|ENABLE_KRAFT|VERSION|CREATE_TOPICS(_SEPARATOR)?"
                     + "|SSL_(KEY|TRUST)STORE_FILENAME|SSL_(KEY|KEYSTORE|TRUSTSTORE)_CREDENTIALS"
                     + "|((HEAP|JVM_PERFORMANCE|GC_LOG|JMX|LOG4J)_)?OPTS|DEBUG|JMX_(PORT|HOSTNAME)"
                     + "|LOG4J_(ROOT_LOGLEVEL|LOGGERS)|TOOLS_LOG4J_LOGLEVEL)");
@@ -96,6 +96,10 @@ final class ImageVariables {
             }
         }
         return "";
+    }
+
+    Map<String, String> all() {
+        return variables;
     }
 
     boolean has(String name) {

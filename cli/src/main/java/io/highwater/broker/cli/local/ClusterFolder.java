@@ -102,6 +102,11 @@ public record ClusterFolder(Path path, int nodes, int basePort, String clusterId
         return path.resolve("demo-pid");
     }
 
+    /** The copy of the file of {@code cluster up --apply}. Its name is unlikely to be that of a user's file. */
+    public Path preparingFile() {
+        return path.resolve("applied-at-start.yaml");
+    }
+
     /** Exists until all nodes have been ready once. */
     Path newMark() {
         return path.resolve("new");

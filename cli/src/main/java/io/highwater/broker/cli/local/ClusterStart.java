@@ -54,7 +54,7 @@ public final class ClusterStart {
             }
         }
         for (int id : ids) {
-            if (!Polling.until(maxWait, () -> isReady(id))) {
+            if (!Polling.until(maxWait, () -> isReady(id, ids))) {
                 throw new StartRefusedException(
                         "node " + id + " was not ready within " + maxWait.toSeconds() + " s: see " + log(id));
             }
@@ -76,10 +76,21 @@ public final class ClusterStart {
                 "-c",
                 folder.node(id).resolve(ClusterFolder.SETTINGS).toString()));
         command.addAll(options);
+        if (Files.exists(folder.preparingFile())) {
+            command.addAll(List.of("--apply", folder.preparingFile().toString()));
+        }
         processes.launch(folder.node(id), command);
     }
 
-    private boolean isReady(int id) throws IOException {
+    /** It may be waiting for one of the others, which has ended. */
+    private boolean isReady(int id, List<Integer> all) throws IOException {
+        for (int each : all) {
+            requireRunning(each);
+        }
+        return http.isReady(id);
+    }
+
+    private void requireRunning(int id) throws IOException {
         Optional<ProcessHandle> process = processes.find(folder.node(id));
         String dir = " --dir " + ShellWords.quoted(folder.path().toString());
         if (process.isEmpty()) {
@@ -91,7 +102,6 @@ public final class ClusterStart {
         if (processes.isPaused(process.get())) {
             throw new StartRefusedException("node " + id + " is paused: highwater cluster resume " + id + dir);
         }
-        return http.isReady(id);
     }
 
     private Path log(int id) {

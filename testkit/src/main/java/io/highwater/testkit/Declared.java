@@ -1,0 +1,41 @@
+package io.highwater.testkit;
+
+import io.highwater.broker.cli.apply.ClusterFile;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+
+/**
+ * What a cluster has from its start, and again after each reset.
+ *
+ * @param topics each with its number of partitions
+ */
+record Declared(List<NewTopic> topics, List<AclBinding> acls, Map<ClientQuotaEntity, Map<String, Double>> quotas) {
+    Declared(List<NewTopic> topics) {
+        this(topics, List.of(), Map.of());
+    }
+
+    /** These topics, and all that the file has. */
+    Declared with(ClusterFile file, int defaultPartitions) {
+        List<NewTopic> all = new ArrayList<>(topics);
+        for (ClusterFile.Topic topic : file.topics()) {
+            if (topics.stream().anyMatch(named -> named.name().equals(topic.name()))) {
+                throw new IllegalArgumentException(
+                        "the topic " + topic.name() + " is also in " + file.name() + "; name it only once");
+            }
+            int partitions = Objects.requireNonNullElse(topic.partitions(), defaultPartitions);
+            all.add(new NewTopic(topic.name(), Optional.of(partitions), Optional.ofNullable(topic.replicationFactor()))
+                    .configs(topic.values()));
+        }
+        Map<ClientQuotaEntity, Map<String, Double>> limits = new HashMap<>();
+        file.quotas().forEach(quota -> limits.put(quota.entity(), quota.values()));
+        return new Declared(
+                all, file.acls().stream().map(ClusterFile.Acl::binding).toList(), limits);
+    }
+}

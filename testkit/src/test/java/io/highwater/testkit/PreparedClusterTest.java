@@ -1,0 +1,100 @@
+package io.highwater.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.kafka.common.quota.ClientQuotaFilter;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class PreparedClusterTest {
+    private static final ClientQuotaEntity ALICE = new ClientQuotaEntity(Map.of(ClientQuotaEntity.USER, "alice"));
+
+    @Test
+    @HighwaterCluster(
+            apply = "classpath:prepared.yaml",
+            config = {
+                "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+                "super.users=User:ANONYMOUS"
+            })
+    void aResetKeepsWhatTheFileHasMadeAndNothingElse(HighwaterTestCluster cluster) throws Exception {
+        Admin admin = cluster.client(Admin.class, servers -> Admin.create(Map.of("bootstrap.servers", servers)));
+        assertAsInFile(cluster, admin);
+        for (Runnable reset : List.<Runnable>of(cluster::reset, cluster::clear)) {
+            admin.deleteTopics(List.of("customers")).all().get();
+            admin.deleteAcls(List.of(AclBindingFilter.ANY)).all().get();
+            admin.createAcls(List.of(mayRead("User:bob"))).all().get();
+            var changes = List.of(
+                    new ClientQuotaAlteration.Op("producer_byte_rate", 5.0),
+                    new ClientQuotaAlteration.Op("consumer_byte_rate", 5.0));
+            admin.alterClientQuotas(List.of(new ClientQuotaAlteration(ALICE, changes)))
+                    .all()
+                    .get();
+            cluster.awaitSameMetadata();
+
+            reset.run();
+
+            assertAsInFile(cluster, admin);
+        }
+    }
+
+    @Test
+    void aRefusedFileCreatesNoTopicSoItsCorrectionHolds(@TempDir Path folder) throws Exception {
+        Path file = folder.resolve("f.yaml");
+        Files.writeString(
+                file, "topics:\n a: {}\n b: {settings: {min.compaction.lag.ms: 9, max.compaction.lag.ms: 1}}");
+        assertThatThrownBy(() -> HighwaterTestCluster.builder()
+                        .directory(folder)
+                        .apply(file)
+                        .start())
+                .hasMessageStartingWith(file + ":3: topic b cannot be created");
+
+        Files.writeString(file, "topics:\n a: {partitions: 2}\n b: {replication.factor: 2}");
+        assertThatThrownBy(() -> HighwaterTestCluster.builder()
+                        .directory(folder)
+                        .apply(file)
+                        .start())
+                .hasMessageContaining("only one broker");
+
+        Files.writeString(file, "topics:\n a: {partitions: 2}");
+        try (var cluster =
+                HighwaterTestCluster.builder().directory(folder).apply(file).start()) {
+            assertThat(cluster.partitionCount("a")).isEqualTo(2);
+        }
+    }
+
+    private static void assertAsInFile(HighwaterTestCluster cluster, Admin admin) throws Exception {
+        cluster.awaitSameMetadata();
+        assertThat(cluster.partitionCount("orders")).isEqualTo(4);
+        assertThat(ClusterInspection.ownSettings(cluster.brokers(), "orders"))
+                .isEqualTo(Map.of("retention.ms", "1000000"));
+        assertThat(ClusterInspection.ownSettings(cluster.brokers(), "customers"))
+                .isEqualTo(Map.of("cleanup.policy", "compact"));
+        assertThat(admin.describeAcls(AclBindingFilter.ANY).values().get()).containsExactly(mayRead("User:alice"));
+        assertThat(admin.describeClientQuotas(ClientQuotaFilter.all())
+                        .entities()
+                        .get())
+                .isEqualTo(Map.of(ALICE, Map.of("producer_byte_rate", 1000.0)));
+    }
+
+    private static AclBinding mayRead(String user) {
+        return new AclBinding(
+                new ResourcePattern(ResourceType.TOPIC, "orders", PatternType.LITERAL),
+                new AccessControlEntry(user, "*", AclOperation.READ, AclPermissionType.ALLOW));
+    }
+}
