@@ -26,6 +26,11 @@ final class ApplyCommand extends Command {
     }
 
     @Override
+    boolean takesStandardInput() {
+        return true;
+    }
+
+    @Override
     void check() throws WrongUsageException {
         refuseIf(operands.isEmpty(), "apply needs a file, or - for standard input");
         exclude(dryRun, noWait);

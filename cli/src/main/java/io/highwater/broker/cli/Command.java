@@ -84,6 +84,11 @@ abstract class Command {
     /** Returns the exit code. A {@code StartRefusedException} is a failure with one sentence. */
     abstract int run() throws Exception;
 
+    /** Whether {@code -} is an operand, in place of a file. */
+    boolean takesStandardInput() {
+        return false;
+    }
+
     /** Lines that only {@code --help} has. */
     String details() {
         return "";

@@ -23,7 +23,9 @@ record CommandLine(List<Given> options, List<String> operands) {
         Deque<String> rest = new ArrayDeque<>(words);
         while (!rest.isEmpty()) {
             String word = rest.remove();
-            if (!looksLikeOption(word) || (nameFollows && line.operands.size() == 1)) {
+            if (!looksLikeOption(word)
+                    || (word.equals("-") && command.takesStandardInput())
+                    || (nameFollows && line.operands.size() == 1)) {
                 line.operands.add(word);
             } else {
                 line.options.add(read(command, word, rest));

@@ -117,14 +117,14 @@ class ApplyIT {
                   old: {partitions: 1, replication.factor: 4}
                   o_k: {}
                   huge: {partitions: 2000000000}
-                acls: [{principal: "User:a", topic: good, allow: read}]
+                acls: [{principal: "User:a", host: 10.0.0.0/99, topic: good, allow: read}]
                 quotas: [{user: a, producer_byte_rate: 0.5}]
                 """);
 
         assertThat(run.exitCode()).isEqualTo(1);
         assertThat(run.err())
                 .contains(
-                        "has 9 mistakes",
+                        "has 10 mistakes",
                         ":5: unknown setting \"retention.m\"; did you mean retention.ms?",
                         ":6: segment.ms",
                         ":7: the cluster refuses wide",
@@ -133,6 +133,7 @@ class ApplyIT {
                         "too few brokers for 4 replicas",
                         ":10: the cluster refuses o_k",
                         ":11: the cluster refuses huge",
+                        ":12: the host \"10.0.0.0/99\" cannot be used",
                         ":13: the cluster refuses this");
         assertThat(export()).isEqualTo(before);
     }
@@ -145,6 +146,9 @@ class ApplyIT {
 
         assertThat(apply("root", "topics:\n" + topics, "--dry-run").err())
                 .contains(":2: the file adds 100000 partitions in all");
+        succeed("topics:\n" + topics.replace("1000", "1, replication.factor: 1"));
+        assertThat(apply("root", "topics:\n" + topics, "--dry-run").err())
+                .contains(":2: the file adds 99900 partitions in all");
     }
 
     @Test

@@ -209,7 +209,7 @@ class ExportIT {
                             any(random, List.of(PatternType.LITERAL, PatternType.PREFIXED))),
                     new AccessControlEntry(
                             any(random, List.of("User:", "Group:")) + text(random),
-                            any(random, List.of("*", "::1", "127.0.0.1", "0:0:0:0:0:0:0:1")),
+                            any(random, List.of("*", "::1", "127.0.0.1", "127.0.0.0/8", "0:0:0:0:0:0:0:1")),
                             AclOperation.fromCode((byte) random.nextInt(2, 16)),
                             any(random, List.of(AclPermissionType.ALLOW, AclPermissionType.DENY)))));
             Map<String, String> names = new HashMap<>();

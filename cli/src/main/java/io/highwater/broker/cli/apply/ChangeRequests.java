@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  */
 record ChangeRequests(Admin admin, boolean validateOnly, Consumer<String> progress) {
     /** The controller writes at most 10,000 records for one request, and brokers take seconds for as many partitions. */
-    private static final int MAX_RECORDS = 5_000;
+    static final int MAX_RECORDS = 5_000;
 
     /** The controller's limit, so that nearly each file's ACLs take effect together. */
     private static final int MAX_ACLS = 10_000;

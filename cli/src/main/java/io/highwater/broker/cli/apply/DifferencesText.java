@@ -28,7 +28,7 @@ final class DifferencesText {
             List<String> parts = new ArrayList<>();
             parts.add("partitions " + Objects.requireNonNullElse(topic.partitions(), "default"));
             parts.add("replication.factor " + Objects.requireNonNullElse(topic.replicationFactor(), "default"));
-            topic.values().forEach((name, value) -> parts.add(name + " " + ClusterFileWriter.value(value)));
+            topic.values().forEach((name, value) -> parts.add(name + " " + value(name, value)));
             lines.add("+ topic " + topic.name() + ": " + String.join(", ", parts));
         }
         for (Change change : all.settings) {
@@ -51,10 +51,10 @@ final class DifferencesText {
     }
 
     static String of(Change change) {
-        String ofDefault = change.result() == null ? "" : " (" + ClusterFileWriter.value(change.result()) + ")";
+        String ofDefault = change.result() == null ? "" : " (" + value(change.name(), change.result()) + ")";
         return change.topic().name() + ": " + change.name() + " "
-                + (change.from() == null ? "default" : ClusterFileWriter.value(change.from())) + " -> "
-                + (change.to() == null ? "default" + ofDefault : ClusterFileWriter.value(change.to()));
+                + (change.from() == null ? "default" : value(change.name(), change.from())) + " -> "
+                + (change.to() == null ? "default" + ofDefault : value(change.name(), change.to()));
     }
 
     static String loss(Change change) {
@@ -89,6 +89,10 @@ final class DifferencesText {
 
     static String count(int number, String noun) {
         return number + " " + noun + (number == 1 ? "" : "s");
+    }
+
+    private static String value(String name, String text) {
+        return ClusterFileWriter.value(SettingValues.canonical(name, text));
     }
 
     private static String of(AclBinding acl) {

@@ -23,6 +23,12 @@ final class SettingValues {
         return Objects.equals(one, other) || Objects.equals(parse(name, one), parse(name, other));
     }
 
+    /** As a cluster shows it. */
+    static String canonical(String name, String text) {
+        Object value = parse(name, text);
+        return value == null || value instanceof Set ? text : value.toString();
+    }
+
     /** A number, a boolean, a set or a text. What cannot be parsed stays text. */
     static @Nullable Object parse(String name, @Nullable String text) {
         Setting setting = SettingTable.TOPIC.find(name);

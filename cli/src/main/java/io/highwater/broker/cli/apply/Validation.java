@@ -8,6 +8,8 @@ import io.highwater.broker.cli.apply.ChangeRequests.Refusal;
 import io.highwater.broker.cli.apply.ClusterFile.Topic;
 import io.highwater.broker.cli.apply.Differences.Count;
 import io.highwater.broker.cli.balance.FactorChanges;
+import io.highwater.controlplane.access.AclHosts;
+import io.highwater.coordination.history.Phrases;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -50,6 +52,9 @@ final class Validation {
         requests.addPartitions(all.partitions).forEach(this::note);
         requests.setQuotas(all.quotas).forEach(this::note);
         checkTotalPartitions(all);
+        if (!all.acls.isEmpty()) {
+            checkHosts(all.acls);
+        }
         boolean mayAlter = (all.acls.isEmpty() && all.factors.isEmpty()) || mayAlterCluster();
         if (!mayAlter && !all.acls.isEmpty()) {
             lackingRights.add(all.acls.get(0).line(), "this user needs Alter on the cluster to create ACLs");
@@ -84,23 +89,48 @@ final class Validation {
      * So one topic is sent again, and all other partitions stand under a name that the controller always skips.
      */
     private void checkTotalPartitions(Differences all) throws ExecutionException, InterruptedException {
-        Topic first = all.newTopics.stream()
-                .filter(topic -> newPartitions.containsKey(topic.name()))
-                .findFirst()
-                .orElse(null);
         long total = newPartitions.values().stream().mapToLong(count -> count).sum()
                 + all.partitions.stream()
                         .mapToLong(more -> more.to() - more.now().partitions())
                         .sum();
-        long others = first == null ? 0 : total - newPartitions.getOrDefault(first.name(), 0);
-        if (first == null || others == 0) {
+        Topic one = all.newTopics.stream()
+                .filter(topic -> newPartitions.containsKey(topic.name()))
+                .findFirst()
+                .orElse(null);
+        if (one == null && total > ChangeRequests.MAX_RECORDS) { // they were not validated in one request
+            Topic standIn = new Topic(
+                    "t" + Uuid.randomUuid(),
+                    1,
+                    null,
+                    null,
+                    all.partitions.get(0).topic().line());
+            one = requests.createAtOnce(List.of(standIn)).isEmpty() ? standIn : null;
+        }
+        long others = one == null ? 0 : total - newPartitions.getOrDefault(one.name(), 1);
+        if (one == null || others == 0) {
             return;
         }
         Topic rest = new Topic(CLUSTER_METADATA_TOPIC_NAME, (int) Math.min(others, Integer.MAX_VALUE), null, null, 0);
-        for (Refusal refusal : requests.createAtOnce(List.of(first, rest))) {
-            if (first.equals(refusal.topic())) {
+        for (Refusal refusal : requests.createAtOnce(List.of(one, rest))) {
+            if (one.equals(refusal.topic())) {
                 mistakes.add(
-                        first.line(), "the file adds " + total + " partitions in all: " + Reason.of(refusal.cause()));
+                        one.line(), "the file adds " + total + " partitions in all: " + Reason.of(refusal.cause()));
+            }
+        }
+    }
+
+    private void checkHosts(List<ClusterFile.Acl> acls) throws ExecutionException, InterruptedException {
+        var version = requests.admin()
+                .describeFeatures()
+                .featureMetadata()
+                .get()
+                .finalizedFeatures()
+                .get("metadata.version");
+        for (ClusterFile.Acl acl : acls) {
+            String host = acl.binding().entry().host();
+            String why = AclHosts.whyRefused(host, version == null ? 0 : version.maxVersionLevel());
+            if (why != null) {
+                mistakes.add(acl.line(), "the host " + Phrases.quoted(host) + " cannot be used, because " + why);
             }
         }
     }

@@ -62,7 +62,9 @@ final class YamlNodes {
             String context = e.getContextMark()
                     .map(mark -> " (" + e.getContext() + " from line " + (mark.getLine() + 1) + ")")
                     .orElse("");
-            throw mistakes.only(line(e.getProblemMark()), "this is not YAML: " + e.getProblem() + context);
+            throw mistakes.only(
+                    line(e.getProblemMark()),
+                    "this is not YAML: " + e.getProblem() + context + noBreakSpace(text, line(e.getProblemMark())));
         } catch (ReaderException e) {
             long breaks = text.codePoints()
                     .limit(e.getPosition())
@@ -151,6 +153,17 @@ final class YamlNodes {
             return shape.cast(node);
         }
         return null;
+    }
+
+    /** Text from a web page can have this invisible character, which YAML trips over only in the next line. */
+    private static String noBreakSpace(String text, int problemLine) {
+        List<String> lines = text.lines().limit(problemLine).toList();
+        for (int at = Math.max(0, lines.size() - 2); at < lines.size(); at++) {
+            if (lines.get(at).contains("\u00a0")) {
+                return "; line " + (at + 1) + " has a no-break space (U+00A0) in place of a space";
+            }
+        }
+        return "";
     }
 
     private static boolean isEmpty(Node node) {

@@ -123,6 +123,8 @@ class ClusterFileTest {
                 .forEach((text, message) -> assertThatThrownBy(() -> read(text.getBytes(UTF_8)))
                         .isInstanceOf(StartRefusedException.class)
                         .hasMessageContaining(message));
+        assertThatThrownBy(() -> ClusterFile.parse(SAMPLE.replace("ns: 6", "ns:\u00a06"), "f"))
+                .hasMessageContaining("line 3 has a no-break space");
         assertThatThrownBy(() -> read(SAMPLE.getBytes(ISO_8859_1))).hasMessageContaining("f:15: this is not UTF-8");
     }
 

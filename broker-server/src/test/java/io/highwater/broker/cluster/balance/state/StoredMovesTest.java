@@ -2,6 +2,7 @@ package io.highwater.broker.cluster.balance.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.broker.api.TestCluster;
 import io.highwater.broker.cluster.balance.plan.MoveStatus;
 import io.highwater.controlplane.ImageBuilder;
 import java.util.Collections;
@@ -9,6 +10,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -46,6 +49,28 @@ class StoredMovesTest {
             assertThat(stored.status()).isEqualTo(MoveStatus.IDLE);
             assertThat(stored.drains()).containsOnlyKeys(2);
         }
+    }
+
+    @Test
+    void aRequestForAFactorEndsWithItsTopicAndNotInPlaceOfAnother() {
+        var topic = TestCluster.topic("t", 1, 1);
+        FactorRequest two = new FactorRequest(topic.id(), 2);
+        FactorRequest three = new FactorRequest(topic.id(), 3);
+        FactorRequest ofDeleted = new FactorRequest(Uuid.randomUuid(), 5);
+        Map<String, String> settings = new HashMap<>();
+        List.of(two.name(), three.name(), ofDeleted.name(), "highwater.moves.factor.x", "highwater.moves.factor.x.0")
+                .forEach(name -> settings.put(name, StoredMoves.ASKED));
+        var image = new ImageBuilder()
+                .topic(topic)
+                .config(StoredMoves.RESOURCE, settings)
+                .build();
+
+        StoredMoves stored = StoredMoves.of(image);
+
+        assertThat(stored.factors()).isEqualTo(Map.of("t", 3));
+        assertThat(stored.unreadable()).hasSize(2);
+        assertThat(stored.endedFactorRequests(Set.of(), image)).containsExactly(ofDeleted);
+        assertThat(stored.endedFactorRequests(Set.of("t"), image)).containsExactlyInAnyOrder(three, ofDeleted);
     }
 
     private static StoredMoves read(Map<String, String> settings) {
