@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.testkit.HighwaterTestCluster;
 import java.math.BigInteger;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -39,8 +41,11 @@ class CopyIT {
     private final String copy = "copy " + source + " " + target;
 
     @BeforeAll
-    static void start() {
-        topics = new StoredTopics(HighwaterTestCluster.builder().brokers(2).start());
+    static void start(@TempDir Path store) {
+        topics = new StoredTopics(HighwaterTestCluster.builder()
+                .brokers(2)
+                .config("highwater.tiered.store", "file:" + store)
+                .start());
     }
 
     @AfterAll
@@ -271,6 +276,7 @@ class CopyIT {
         topics.set(source, "message.timestamp.type", "LogAppendTime");
         topics.write(List.of(record(source, 2, 5L, "k", "appended")));
         topics.set(source, "retention.ms", "86400000");
+        topics.set(source, "remote.storage.enable", "true");
         topics.set(source, "message.timestamp.before.max.ms", "1000");
         try (var other = new StoredTopics(HighwaterTestCluster.builder()
                 .config("log.cleanup.policy", "compact")
@@ -280,7 +286,7 @@ class CopyIT {
 
             assertThat(topics.run(0, line + " --dry-run")).contains("Would create", "Would copy up to 2 records");
             assertThat(other.admin.listTopics().names().get()).isEmpty();
-            assertThat(topics.run(0, line)).contains("1 instead of 2 replicas");
+            assertThat(topics.run(0, line)).contains("1 instead of 2 replicas", "no tiered storage");
 
             assertThat(other.contents(source)).hasSize(2).isEqualTo(topics.contents(source));
             assertThat(other.ownSettings(source))

@@ -175,6 +175,26 @@ class RedriveIT {
     }
 
     @Test
+    void aValueThatIsWrittenJustBeforeTheOriginalIsReported() throws Exception {
+        topics.cluster.createTopic(jobs, 1, 1, Map.of("cleanup.policy", "compact"));
+        topics.write(List.of(record(jobs, 0, null, "k", "old")));
+        topics.write(List.of(letter(letters, "g", jobs, 0, 0, null)));
+        CompletableFuture<CommandRun> run;
+        try (var held = topics.cluster
+                .requests("PRODUCE")
+                .fromClient("highwater-copy")
+                .onTopic(jobs)
+                .hold()) {
+            run = CompletableFuture.supplyAsync(() -> topics.run(redrive));
+            held.await(1);
+            topics.write(List.of(record(jobs, 0, null, "k", "new")));
+        }
+
+        assertThat(run.get().exitCode()).isEqualTo(3);
+        assertThat(run.get().out()).contains("have replaced a value", jobs + "-0, offsets 0");
+    }
+
+    @Test
     void ofTwoRunsAtOnceOneStopsBeforeItWrites() throws Exception {
         topics.cluster.createTopic(jobs, 1);
         write(jobs, "a");

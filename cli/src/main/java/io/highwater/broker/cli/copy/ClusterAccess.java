@@ -14,6 +14,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
@@ -22,6 +23,7 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /** A cluster whose addresses are checked, and the questions that are repeated while it cannot answer. Any thread. */
 public record ClusterAccess(ClusterConnection connection, String id, Admin admin, ClusterRetries retries)
@@ -54,6 +56,24 @@ public record ClusterAccess(ClusterConnection connection, String id, Admin admin
         return topic(name)
                 .find()
                 .orElseThrow(() -> new IOException("there is no topic " + name + " at " + connection.servers()));
+    }
+
+    /** As {@link TargetTopic#possibleReplicas}, but it first counts the brokers, because {@code why} reports each refusal. */
+    int possibleReplicas(String topic, int partitions, int wanted) throws IOException, InterruptedException {
+        int brokers = retries.call("count the brokers", () -> {
+            try {
+                return admin.describeCluster(new DescribeClusterOptions().includeFencedBrokers(true))
+                        .nodes()
+                        .get()
+                        .size();
+            } catch (ExecutionException e) {
+                if (e.getCause() instanceof UnsupportedVersionException) {
+                    return wanted; // Kafka before 4.0 does not list the brokers that are down
+                }
+                throw e;
+            }
+        });
+        return topic(topic).possibleReplicas(partitions, Math.max(1, Math.min(wanted, brokers)));
     }
 
     Config settings(String topic) throws IOException, InterruptedException {

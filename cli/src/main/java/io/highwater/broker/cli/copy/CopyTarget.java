@@ -68,7 +68,8 @@ final class CopyTarget {
         if (count != source.partitions().size() && !request.repartitions()) {
             throw new IOException(source.name() + " has " + source.partitions().size() + " partitions and " + name
                     + " has " + count + ", so later records of a key could go to another partition than the copied"
-                    + " ones. --repartition puts each key where Java's producer puts it");
+                    + " ones. Give both the same number, or add --repartition to put each key where Java's"
+                    + " producer puts it");
         } else if (request.repartitions() && earlier != null && earlier.targetPartitions() != count) {
             throw new IOException(name + " had " + earlier.targetPartitions() + " partitions when the earlier records"
                     + " were copied, so their keys would be split. Copy into a new topic");
@@ -115,7 +116,7 @@ final class CopyTarget {
                 .mapToInt(each -> each.replicas().size())
                 .min()
                 .orElse(1);
-        int replicas = topic.possibleReplicas(partitions, wanted);
+        int replicas = to.possibleReplicas(topic.name(), partitions, wanted);
         if (replicas < wanted) {
             console.note(
                     topic.name() + " gets " + replicas + " instead of " + wanted + " replicas, one on each broker.");

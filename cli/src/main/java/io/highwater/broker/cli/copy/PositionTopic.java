@@ -111,7 +111,7 @@ final class PositionTopic {
                 Integer.toString(SEGMENT_BYTES),
                 TopicConfig.MAX_MESSAGE_BYTES_CONFIG,
                 Integer.toString(SEGMENT_BYTES));
-        topic.create(1, topic.possibleReplicas(1, MAX_REPLICAS), settings, false);
+        topic.create(1, leaders.cluster.possibleReplicas(NAME, 1, MAX_REPLICAS), settings, false);
         return ClusterAccess.partitionsOf(topic.await(1)).get(0);
     }
 

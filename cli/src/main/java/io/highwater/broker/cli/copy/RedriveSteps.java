@@ -3,7 +3,7 @@ package io.highwater.broker.cli.copy;
 import io.highwater.broker.cli.backup.BackupConsole;
 import io.highwater.broker.cli.records.TimestampRule;
 import java.io.IOException;
-import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -12,7 +12,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.record.internal.CompressionType;
@@ -36,6 +35,10 @@ final class RedriveSteps {
     private final SortedMap<Place, RawRecord> records = new TreeMap<>();
     private long bytes;
     private SentOriginals.@Nullable Interrupted earlier;
+
+    private interface Condition {
+        boolean holds(NewerValues values, Place original, RawRecord record);
+    }
 
     RedriveSteps(Leaders leaders, SentOriginals sent, RedriveReport report, boolean isForced, boolean isDryRun) {
         this.leaders = leaders;
@@ -87,14 +90,8 @@ final class RedriveSteps {
     }
 
     void flush() throws IOException, InterruptedException {
-        if (!isForced) {
-            for (TopicIdPartition each :
-                    records.keySet().stream().map(Place::partition).distinct().toList()) {
-                if (rulesOf(each).isCompacted()) {
-                    holdBackOutdated(each);
-                }
-            }
-        }
+        Map<TopicIdPartition, NewerValues> compacted = isForced ? Map.of() : followCompacted();
+        remove(compacted, NewerValues::isOutdated).forEach(original -> report.onUnsent(original, Unsent.OUTDATED));
         Map<TopicIdPartition, PartitionBatches> packed = new HashMap<>();
         for (var each : records.entrySet()) {
             packed.computeIfAbsent(
@@ -107,39 +104,44 @@ final class RedriveSteps {
             earlier = null;
         }
         report.sent += records.size();
+        remove(compacted, NewerValues::hasReplaced).forEach(report::onReplacedNewer);
         records.clear();
         bytes = 0;
     }
 
-    /** Reads the partition to its present end, as late as possible. A record of an open transaction counts as newer. */
-    private void holdBackOutdated(TopicIdPartition partition) throws IOException, InterruptedException {
-        var own = records.subMap(new Place(partition, 0), new Place(partition, Long.MAX_VALUE));
-        Map<ByteBuffer, Long> newest = new HashMap<>();
-        own.forEach((place, record) -> newest.put(record.key(), place.offset()));
-        // The interrupted step may have written these very records.
-        Long ownProducer = earlier == null ? null : earlier.intent().producerId();
-        BatchReader.RecordVisitor visitor = (record, producerId) -> {
-            if (ownProducer == null || ownProducer != producerId) {
-                newest.computeIfPresent(record.key(), (key, offset) -> Math.max(offset, record.offset()));
-            }
-            console().progress("Looking for newer values in " + partition.topicPartition());
-        };
-        long next = own.firstKey().offset();
-        // The first pass can take long, so a second one reads what has come meanwhile.
-        for (int pass = 1; pass <= 2; pass++) {
-            LogBounds log = leaders.cluster.bounds(List.of(partition)).get(0);
-            reader.forEach(partition, next, log.stable(), IsolationLevel.READ_COMMITTED, visitor);
-            next = log.stable();
-            if (pass == 2) {
-                reader.forEach(partition, next, log.highWatermark(), IsolationLevel.READ_UNCOMMITTED, visitor);
+    /** The first reading can take long, so the callers read on from there. */
+    private Map<TopicIdPartition, NewerValues> followCompacted() throws IOException, InterruptedException {
+        Set<Long> own = earlier == null
+                ? Set.of(writer.producerId())
+                : Set.of(writer.producerId(), earlier.intent().producerId());
+        Map<TopicIdPartition, NewerValues> compacted = new HashMap<>();
+        for (Place first : records.keySet()) {
+            TopicIdPartition partition = first.partition();
+            if (rulesOf(partition).isCompacted() && !compacted.containsKey(partition)) {
+                var originals = records.subMap(first, new Place(partition, Long.MAX_VALUE));
+                NewerValues values = new NewerValues(leaders, reader, originals, own);
+                values.catchUp();
+                compacted.put(partition, values);
             }
         }
-        for (Place place : List.copyOf(own.keySet())) {
-            if (newest.getOrDefault(Objects.requireNonNull(own.get(place)).key(), 0L) > place.offset()) {
-                own.remove(place);
-                report.onUnsent(place, Unsent.OUTDATED);
-            }
+        return compacted;
+    }
+
+    /** Takes those records of compacted partitions from the step that are so now. */
+    private List<Place> remove(Map<TopicIdPartition, NewerValues> compacted, Condition condition)
+            throws IOException, InterruptedException {
+        for (NewerValues values : compacted.values()) {
+            values.catchUp();
         }
+        List<Place> found = new ArrayList<>();
+        records.forEach((original, record) -> {
+            NewerValues values = compacted.get(original.partition());
+            if (values != null && condition.holds(values, original, record)) {
+                found.add(original);
+            }
+        });
+        found.forEach(records::remove);
+        return found;
     }
 
     private TargetRules rulesOf(TopicIdPartition partition) {

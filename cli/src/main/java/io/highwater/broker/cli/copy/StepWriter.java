@@ -90,6 +90,10 @@ final class StepWriter {
                         all.forEach(batch -> written.merge(partition, Long.valueOf(batch.count()), Long::sum)));
     }
 
+    long producerId() {
+        return producerId;
+    }
+
     /** Of the batch that was acknowledged last. */
     long lastBaseOffset() {
         return lastBaseOffset;

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One run of {@code highwater copy}. A second thread reads the next step while this one writes. */
 public final class TopicCopy {
-    /** The exit code if all is done that can be, but some records are not written. */
+    /** The exit code if all is done that can be, but some records need attention. */
     static final int INCOMPLETE = 3;
 
     private static final String ENTRY = "position";
