@@ -95,7 +95,8 @@ final class PositionTopic {
                 entry.isEmpty() ? null : UTF_8.encode(text.toString())));
         writer.write(Step.of(Map.of(target, batch)), null, unused -> {});
         if (!readUpTo(target, writer.lastBaseOffset()).isEmpty()) {
-            throw new IOException("another run of this command is under way. When it has ended, run it again");
+            throw new IOException(
+                    "another run of this command has written meanwhile. When none is running, run it again");
         }
         end++;
     }
