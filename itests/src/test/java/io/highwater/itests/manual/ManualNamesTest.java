@@ -59,6 +59,7 @@ class ManualNamesTest {
         known.addAll(ConsumerConfig.configNames());
         known.add(StreamsConfig.STATE_DIR_CONFIG);
         known.add(StreamsConfig.COMMIT_INTERVAL_MS_CONFIG);
+        known.add("replication.factor"); // a key in the file of apply
         known.addAll(OTHER_NAMES);
 
         for (ManualPage page : ManualPage.all()) {

@@ -82,7 +82,10 @@ public final class DurabilityLint {
                     name,
                     "topic " + name + " has one copy" + where(topic, 1)
                             + ": it is gone while its broker is down, and lost with its disk",
-                    "kafka-reassign-partitions to brokers of your choice, three of them");
+                    internal
+                            ? "kafka-reassign-partitions to brokers of your choice, three of them"
+                            : "highwater apply with a replication.factor of " + Math.min(ENOUGH_COPIES, brokers)
+                                    + " for it");
         } else if (internal && copies < Math.min(ENOUGH_COPIES, brokers)) {
             find(
                     LintRule.INTERNAL_REPLICATION,
