@@ -22,7 +22,7 @@ class CommandLineFuzzTest {
                                 .name
                                 .isEmpty())
                 .declaring(WrongUsageException.class)
-                .allocating(256 << 10, 256)
+                .allocating(512 << 10, 256) // an unknown option is looked up in all commands
                 .checkSeededRound();
     }
 }
