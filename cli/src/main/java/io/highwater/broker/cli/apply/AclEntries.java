@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AccessControlEntry;
@@ -60,8 +61,9 @@ final class AclEntries {
         ResourcePattern resource = resource(fields, entry);
         List<Field> operations = new ArrayList<>();
         Stream.of("allow", "deny")
-                .filter(fields::containsKey)
-                .forEach(key -> operations.addAll(yaml.oneOrMore(fields.get(key))));
+                .map(fields::get)
+                .filter(Objects::nonNull)
+                .forEach(field -> operations.addAll(yaml.oneOrMore(field)));
         if (operations.isEmpty()) {
             mistakes.add(entry.line(), "an ACL needs operations in allow or deny");
         }

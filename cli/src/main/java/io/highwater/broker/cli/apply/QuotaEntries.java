@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -52,7 +53,10 @@ final class QuotaEntries {
 
     private ClientQuotaEntity entity(Map<String, Field> fields, Field entry) {
         Map<String, @Nullable String> names = new HashMap<>();
-        TYPES.stream().filter(fields::containsKey).forEach(type -> names.put(type, yaml.text(fields.get(type))));
+        TYPES.stream()
+                .map(fields::get)
+                .filter(Objects::nonNull)
+                .forEach(field -> names.put(field.key(), yaml.text(field)));
         Field defaults = fields.get(DEFAULT);
         for (Field field : defaults == null ? List.<Field>of() : yaml.oneOrMore(defaults)) {
             String type = yaml.text(field);
