@@ -97,7 +97,7 @@ public record ClusterFile(String name, List<Topic> topics, List<Acl> acls, List<
         }
     }
 
-    /** @param name stands before the line in each message */
+    /** Reads a text. The name stands before the line in each message. */
     public static ClusterFile parse(String text, String name) {
         return new ClusterFileParser(name).parse(text);
     }
