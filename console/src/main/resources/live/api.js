@@ -13,13 +13,15 @@ const TIMEOUT_MS = 35_000;
  * @typedef {{text: string, bytes: number, cut: boolean, binary: boolean, note: string, base64: string} | null} Part
  * @typedef {{in: 'KEY' | 'VALUE' | 'HEADER', header: number | null, before: string, text: string, after: string}} Match
  * @typedef {{partition: number, offset: number, timestamp: number, transactional: boolean,
- *   transaction: 'COMMITTED' | 'ABORTED' | 'OPEN' | null, key: Part, value: Part,
+ *   transaction: 'COMMITTED' | 'ABORTED' | 'OPEN' | null, key: Part, value: Part, decodedKey?: Decoded, decodedValue?: Decoded,
  *   headers: {key: Part, value: Part}[], headerCount: number, cut: boolean, match?: Match}} Shown
+ * @typedef {{text?: string, cut: boolean, error?: string}} Decoded
+ * @typedef {{records: number, reason: string, text: string}} Undecoded
  * @typedef {{partition: number, reason: string}} Waiting
  * @typedef {{partition: number, firstOffset: number, endOffset: number, reason: string, text: string}} Skipped
  * @typedef {{topicId: string, partitions: number, sinceMs: number | null, untilMs: number | null}} Bounds
  * @typedef {{records: Shown[], next: string | null, passed: number, left: number, uncounted: number, waiting: Waiting[],
- *   skipped: Skipped[], note: string | null, bounds: Bounds, coverage: Coverage}} Step
+ *   skipped: Skipped[], undecoded?: Undecoded, note: string | null, bounds: Bounds, coverage: Coverage}} Step
  */
 
 /**

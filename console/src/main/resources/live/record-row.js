@@ -6,7 +6,7 @@ import { saveFile } from './save.js';
 import { laidOut, marked } from './value.js';
 import { bytes, count, number } from './words.js';
 
-/** @import { Part, Shown } from './api.js' */
+/** @import { Decoded, Part, Shown } from './api.js' */
 
 /** A line of the list has room for about so many characters of a key, and of a value. */
 const SEEN_CHARS = { KEY: 20, VALUE: 40, VALUE_IF_WIDE: 70 };
@@ -36,10 +36,11 @@ export class RecordRow {
   constructor(search, record, zone) {
     this.record = record;
     this.#search = search;
+    const { key, value } = readable(record);
     this.element = h('details', { class: 'record' }, h('summary', {},
       h('span', { 'data-of': 'time' }, zone.time(record.timestamp)),
       h('span', { 'data-of': 'partition' }, `${record.partition}`), h('span', { 'data-of': 'offset' }, number(record.offset)),
-      h('code', { 'data-of': 'key' }, this.#inLine(record.key)), h('code', { 'data-of': 'value' }, this.#badge, this.#inLine(record.value)),
+      h('code', { 'data-of': 'key' }, this.#inLine(key)), h('code', { 'data-of': 'value' }, this.#badge, this.#inLine(value)),
       this.#place()));
     this.element.addEventListener('toggle', () => this.#open(), { once: true });
     this.update(record);
@@ -57,7 +58,7 @@ export class RecordRow {
 
   /** The match, unless the line shows it anyway. */
   #place() {
-    const { match, key, value, headers } = this.record;
+    const { match, key, value, headers } = readable(this.record);
     if (!match) {
       return null;
     }
@@ -72,9 +73,9 @@ export class RecordRow {
   async #open() {
     const list = /** @type {HTMLElement} */ (h('dl'));
     this.element.append(list);
-    this.#fill(list, this.record);
-    if (this.record.cut) {
-      await this.#search.shown(this.record).then((whole) => this.#fill(list, whole), (failure) => this.#fail(failure));
+    this.#fill(list, readable(this.record));
+    if (this.record.cut || this.record.decodedKey?.cut || this.record.decodedValue?.cut) {
+      await this.#search.shown(this.record).then((whole) => this.#fill(list, readable(whole)), (failure) => this.#fail(failure));
     }
     list.querySelectorAll('pre').forEach((box) => {
       box.scrollTop = (box.querySelector('mark')?.offsetTop ?? 0) - box.clientHeight / 2;
@@ -135,7 +136,7 @@ export class RecordRow {
    * @param {string | null} text
    */
   #inLine(part, text = null, afterNote = ' · ') {
-    if (part === null || part.bytes === 0) {
+    if (part === null || (part.bytes === 0 && part.text === '' && part.note === '')) {
       return [h('i', { class: 'soft' }, part === null ? '(null)' : '(empty)')];
     }
     return [part.note && h('b', {}, this.#marked(part.note), afterNote), ...this.#marked(text ?? part.text),
@@ -159,4 +160,24 @@ export class RecordRow {
     }
     return marked(text, places);
   }
+}
+
+/**
+ * With JSON in place of the parts that a schema registry has decoded, or with the reason why it has not.
+ * @param {Shown} record
+ * @returns {Shown}
+ */
+function readable(record) {
+  /**
+   * @param {Part} part
+   * @param {Decoded | undefined} decoded
+   */
+  const shown = (part, decoded) => {
+    if (part === null || decoded === undefined) {
+      return part;
+    }
+    return decoded.text === undefined ? { ...part, note: `${part.note ? `${part.note}, ` : ''}not decoded: ${decoded.error}` }
+      : { ...part, text: decoded.text, cut: decoded.cut, binary: false };
+  };
+  return { ...record, key: shown(record.key, record.decodedKey), value: shown(record.value, record.decodedValue) };
 }

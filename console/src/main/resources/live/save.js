@@ -142,6 +142,7 @@ export class MatchFile {
     const hasOpen = this.#lines.some((each) => each.transaction === 'OPEN');
     const lacks = (hasAll ? '' : ` There may be more: ${search.error || end}.`)
       + (search.skipped > 0 ? ` ${count(search.skipped, 'offset')} could not be read.` : '')
+      + (search.undecoded > 0 && search.query.text ? ` ${count(search.undecoded, 'record')} could not be decoded, and may hide matches.` : '')
       + (leftOut > 0 ? ` ${count(leftOut, 'record')} could not be read whole, and the file lacks them. The last one is ${this.#failure}.` : '')
       + (search.isStaggered ? ' Some partitions were reached only after the search began. There the list and the file can cover different offsets.' : '')
       + (hasOpen && (search.bounds?.partitions ?? 0) > 1 ? ' A transaction that is open in one partition may already be committed in another.' : '')

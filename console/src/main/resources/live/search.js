@@ -42,6 +42,9 @@ export class Search {
   skipped = 0;
   /** @type {string[]} */
   notes = [];
+  /** Records with a schema that were only searched as they are stored. */
+  undecoded = 0;
+  #whyUndecoded = '';
   /** Offsets that the tail has left out to keep up. */
   jumped = 0;
   /** @type {Waiting[]} */
@@ -78,7 +81,8 @@ export class Search {
       return undefined;
     }
     const jumped = this.jumped > 0 ? [`Records arrive faster than this page shows them, so at least ${count(this.jumped, 'offset')} were left out. Search for a text to check them all.`] : [];
-    const gaps = [...this.#coverage.gaps, ...jumped, ...this.notes];
+    const undecoded = this.undecoded > 0 ? [`${count(this.undecoded, 'record')} could not be decoded, and may hide matches. One reason: ${this.#whyUndecoded}.`] : [];
+    const gaps = [...this.#coverage.gaps, ...undecoded, ...jumped, ...this.notes];
     return { ...this.#coverage, complete: gaps.length === 0, gaps };
   }
 
@@ -88,8 +92,8 @@ export class Search {
    */
   copy(onChange) {
     const copy = new Search(this.topic, this.query, onChange);
-    const { bounds, found, left, uncounted, isStaggered, skipped } = this;
-    Object.assign(copy, { bounds, found, left, uncounted, isStaggered, skipped, first: [...this.first], records: new Map(this.records) });
+    const { bounds, found, left, uncounted, isStaggered, skipped, undecoded } = this;
+    Object.assign(copy, { bounds, found, left, uncounted, isStaggered, skipped, undecoded, first: [...this.first], records: new Map(this.records) });
     copy.state = this.state === 'ended' ? 'ended' : 'paused';
     copy.#cursor = this.#cursor;
     return copy;
@@ -198,6 +202,9 @@ export class Search {
     }
     // After the tail's start is fixed, so that no record falls between the two.
     const older = await this.#ask({ from: 'end' }, signal);
+    if (older.undecoded) {
+      this.#note(`From before the tail began, ${older.undecoded.text}`);
+    }
     if (this.query.text && older.next !== null) {
       this.#note('Of the records from before the tail began, only the newest were searched.');
     }
@@ -247,7 +254,9 @@ export class Search {
     this.isStaggered ||= step.uncounted > 0 && !this.follows;
     this.bounds ??= step.bounds;
     this.hint ||= step.note ?? '';
-    this.#coverage = step.coverage;
+    this.#coverage = { ...step.coverage, gaps: step.coverage.gaps.filter((each) => each !== step.undecoded?.text) };
+    this.undecoded += step.undecoded?.records ?? 0;
+    this.#whyUndecoded = step.undecoded?.reason ?? this.#whyUndecoded;
     this.skipped += step.skipped.reduce((sum, each) => sum + each.endOffset - each.firstOffset, 0);
     step.skipped.forEach((each) => this.#note(each.text));
     if (!this.follows) {

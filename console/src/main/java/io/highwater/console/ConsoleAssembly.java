@@ -1,5 +1,8 @@
 package io.highwater.console;
 
+import io.highwater.broker.config.BrokerConfig;
+import io.highwater.broker.config.InvalidSettingException;
+import io.highwater.broker.limits.memory.HeapBound;
 import io.highwater.broker.observe.http.AnswerThread;
 import io.highwater.broker.observe.plugin.BrokerParts;
 import io.highwater.broker.observe.plugin.Console;
@@ -15,6 +18,8 @@ import io.highwater.console.http.RecordsRoute;
 import io.highwater.console.http.SettingsRoute;
 import io.highwater.console.http.WhyRoute;
 import io.highwater.console.records.RecordSearches;
+import io.highwater.console.schema.RegistrySettings;
+import io.highwater.console.schema.SchemaRegistry;
 import io.highwater.console.step.ClusterSteps;
 import io.highwater.console.step.StepMode;
 import io.highwater.console.step.StepState;
@@ -23,9 +28,12 @@ import io.highwater.console.why.Inquiry;
 import io.highwater.console.why.SetbackWatch;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.TopicView;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
@@ -44,11 +52,13 @@ public final class ConsoleAssembly implements ConsolePlugin {
                 Clock.SYSTEM::wallMs,
                 thread,
                 node.dependsOnClient());
+        SchemaRegistry registry = schemaRegistry(node.config());
         AtomicReference<@Nullable RecordSearches> records = new AtomicReference<>();
         Consumer<BrokerParts> onBroker = broker -> {
             SetbackWatch setbacks = new SetbackWatch(why, broker.groups(), broker.marks());
             var unused = thread.every(CommitMarks.PERIOD_MS, setbacks::look);
-            RecordSearches searches = new RecordSearches(broker.reads().apply(RecordSearches.maxBatchBytes()));
+            RecordSearches searches =
+                    new RecordSearches(broker.reads().apply(RecordSearches.maxBatchBytes()), registry);
             broker.atStop().accept(searches::close);
             records.set(searches);
         };
@@ -84,6 +94,27 @@ public final class ConsoleAssembly implements ConsolePlugin {
                         new ApiRoutes(view, steps, new LiveStreams(view, thread), thread),
                         new LivePage(thread)),
                 stepMode);
+    }
+
+    /** Null unless the node's own settings name one. */
+    private static @Nullable SchemaRegistry schemaRegistry(BrokerConfig config) {
+        String prefix = BrokerConfig.SCHEMA_REGISTRY_OPTIONS;
+        Map<String, String> given = new HashMap<>();
+        config.fromFile().forEach((name, value) -> {
+            if (name.startsWith(prefix)) {
+                given.put(name.substring(prefix.length()), value);
+            }
+        });
+        if (given.values().stream().allMatch(String::isBlank)) {
+            return null;
+        }
+        try {
+            int maxBytes = (int) HeapBound.DECODED.bytes();
+            return new SchemaRegistry(new RegistrySettings(prefix, given), maxBytes, Clock.SYSTEM);
+        } catch (KafkaException e) {
+            throw new InvalidSettingException(
+                    prefix + "url", "the settings of the schema registry cannot be used: " + e.getMessage());
+        }
     }
 
     private static @Nullable String topicName(ClusterImage image, Uuid id) {

@@ -31,6 +31,9 @@ public final class BrokerConfig {
     /** Stands before the options of a bucket for backups. */
     public static final String BACKUP_STORE_OPTIONS = "highwater.backup.config.";
 
+    /** Stands before the address, login and TLS of a schema registry. The console checks them. */
+    public static final String SCHEMA_REGISTRY_OPTIONS = "highwater.schema.registry.";
+
     /** See {@link #shareStateCodec}. */
     public static final String SHARE_STATE_CODEC = "share.coordinator.state.topic.compression.codec";
 

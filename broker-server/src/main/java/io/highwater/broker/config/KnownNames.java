@@ -99,6 +99,7 @@ final class KnownNames {
         return SettingTable.BROKER.find(base) != null
                 || (!base.equals(name) && afterMechanism(base))
                 || name.startsWith(RestoredCluster.SUSPENDED_PREFIX)
+                || name.startsWith(BrokerConfig.SCHEMA_REGISTRY_OPTIONS)
                 || OF_PLUGINS.contains(name)
                 || PREFIXES_OF_PLUGINS.stream().anyMatch(name::startsWith);
     }

@@ -78,6 +78,7 @@ class SettingFatesTest {
                 .forEach(method -> usedFields.addAll(method.readFields));
         Set<String> read = ofTopics();
         read.add("highwater.step.enabled"); // by the console, which is a module above this one
+        read.add("highwater.schema.registry.url");
 
         for (CompiledMethod method : CODE) {
             // A class of settings reads them all. That counts only if the value is asked for.

@@ -1,10 +1,15 @@
 package io.highwater.broker.cli;
 
+import io.highwater.broker.cli.records.ChosenTopic;
 import io.highwater.broker.cli.records.LineConsumer;
+import io.highwater.broker.cli.records.LineDecoder;
 import io.highwater.broker.cli.records.ReadRange;
 import io.highwater.broker.time.TimeReader;
+import io.highwater.console.schema.RegistrySettings;
 import java.time.DateTimeException;
 import java.time.Instant;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.function.BiFunction;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 
@@ -36,6 +41,10 @@ final class ConsumeCommand extends RecordsCommand {
             "continue this group, which must have no members, and commit what is printed;"
                     + " --from, --offset or --last first resets its offsets");
 
+    private final Option<String> registry = text(
+            "--schema-registry URL",
+            "decode Avro, Protobuf and JSON Schema to JSON; by default the client's schema.registry.url");
+
     /** As in Kafka's tool, it leaves the offsets of a group alone, and so asks for the default. */
     private final Option<Boolean> fromBeginning = flag("--from-beginning", "");
 
@@ -48,6 +57,7 @@ final class ConsumeCommand extends RecordsCommand {
         var unused = flag("-C", "").alias("-C", "-e", "-q", "-u", "--read-committed"); // what it does anyway
         pointer("use --count for the first records, or --last", "-n", "--num");
         pointer("use --group; it does not join the group, and --from or --offset resets its offsets", "-g", "-G");
+        pointer("use --schema-registry URL", "-r", "-s", "--use-schema-registry");
         pointer("use --json, which shows null", "-Z");
         pointer("use --set isolation.level=NAME", "--isolation-level");
         pointer("leave it out: without --follow, it stops at the end of the topic", "--timeout-ms");
@@ -90,7 +100,15 @@ final class ConsumeCommand extends RecordsCommand {
                 group.value(),
                 follow.isGiven(),
                 count.or(Long.MAX_VALUE));
-        return new LineConsumer(topic(ConsumerConfig.configNames(), group.isGiven()), format(), range, shell).run();
+        Set<String> known = new HashSet<>(ConsumerConfig.configNames());
+        set.values().stream()
+                .map(each -> each.split("=", 2)[0].trim())
+                .filter(RegistrySettings::isOfRegistry)
+                .forEach(known::add);
+        ChosenTopic topic = topic(known, group.isGiven());
+        try (LineDecoder decoder = LineDecoder.of(topic, registry.value(), shell)) {
+            return new LineConsumer(topic, format(), range, decoder, shell).run();
+        }
     }
 
     private static long number(String option, String text) throws WrongUsageException {

@@ -11,8 +11,7 @@ import org.apache.kafka.common.internals.Topic;
 /** What {@code produce} and {@code consume} share. Their log is off, because they name each failure themselves. */
 abstract class RecordsCommand extends Command {
     private final ClusterOptions cluster = new ClusterOptions(this, ClusterOptions.LOCAL);
-    private final Option<String> set =
-            option("--set NAME=VALUE", "a client's setting; can be repeated", Values::setting);
+    final Option<String> set = option("--set NAME=VALUE", "a client's setting; can be repeated", Values::setting);
     final Option<Boolean> keys = flag("--keys", "lines are key, tab and value");
     final Option<String> separator = option(
                     "--separator TEXT",

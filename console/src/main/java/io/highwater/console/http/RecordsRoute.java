@@ -25,6 +25,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** {@code /api/records/TOPIC} and below. {@link HttpRights} has checked that the user may read the topic. Event loops. */
@@ -52,7 +53,11 @@ public final class RecordsRoute implements HttpRoutes {
 
     private record One(@JsonUnwrapped ShownRecord record, Coverage coverage) {
         static One of(ShownRecord record) {
-            List<String> gaps = record.lacksParts() ? List.of("The record is too large to be shown whole.") : List.of();
+            List<String> gaps = record.lacksParts()
+                            || Stream.of(record.decodedKey(), record.decodedValue())
+                                    .anyMatch(part -> part != null && part.cut())
+                    ? List.of("The record is too large to be shown whole.")
+                    : List.of();
             return new One(record, Coverage.of(Clock.SYSTEM.wallMs(), gaps));
         }
     }

@@ -11,8 +11,13 @@ import org.jspecify.annotations.Nullable;
  * @param unmarkedEndOffset if the outcome is unknown: its producer has no marker between the record and this offset
  */
 record FoundRecord(
-        int partition, RecordPreview preview, @Nullable Outcome outcome, long producerId, long unmarkedEndOffset) {
+        int partition,
+        RecordPreview preview,
+        Decodings decodings,
+        @Nullable Outcome outcome,
+        long producerId,
+        long unmarkedEndOffset) {
     FoundRecord with(Outcome known) {
-        return new FoundRecord(partition, preview, known, producerId, unmarkedEndOffset);
+        return new FoundRecord(partition, preview, decodings, known, producerId, unmarkedEndOffset);
     }
 }

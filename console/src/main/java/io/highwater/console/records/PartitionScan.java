@@ -5,7 +5,6 @@ import io.highwater.console.records.SearchReport.Skipped;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.coordination.history.Phrases;
 import io.highwater.storage.segment.BatchHeader;
-import io.highwater.storage.validation.RecordPreviews;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -13,6 +12,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 
 /** Reads on in one partition, for one step of a search. The thread of searches. */
@@ -26,8 +26,9 @@ final class PartitionScan {
     private final PartitionView partition;
     private final RecordQuery query;
     private final LeaderReads leaders;
-    private final RecordPreviews previews;
+    private final MatchReader reader;
     private final List<Skipped> skipped = new ArrayList<>();
+    private final UndecodedCount undecoded = new UndecodedCount();
 
     /** The unread offsets; see {@link SearchCursor.Range}. */
     private long fromOffset;
@@ -47,11 +48,11 @@ final class PartitionScan {
             SearchCursor.Range range,
             RecordQuery query,
             LeaderReads leaders,
-            RecordPreviews previews) {
+            MatchReader reader) {
         this.partition = partition;
         this.query = query;
         this.leaders = leaders;
-        this.previews = previews;
+        this.reader = reader;
         this.fromOffset = range.fromOffset();
         this.endOffset = range.endOffset();
         this.window = range.window();
@@ -61,15 +62,36 @@ final class PartitionScan {
 
     /**
      * Adds matches in the direction of the search, until there are enough, or about {@code maxBytes} are read, or the
-     * time is over. What it has found before a failure stays valid.
+     * time is over. What it has found before a failure stays valid. If a schema is still being fetched, it fails and
+     * takes all back, so that nothing waits for a registry. It has read on by then, to ask for all schemas at once.
      */
     void read(List<FoundRecord> found, long maxBytes, BooleanSupplier isLate) throws IOException {
         fitToLog();
-        long readBefore = previews.readBytes();
+        SearchCursor.Range before = range();
+        long missesBefore = reader.misses();
+        try {
+            readOn(found, maxBytes, isLate);
+        } catch (IOException | KafkaException e) {
+            if (reader.misses() == missesBefore) {
+                throw e;
+            }
+        }
+        if (reader.misses() > missesBefore) {
+            found.clear();
+            undecoded.clear();
+            fromOffset = before.fromOffset();
+            endOffset = before.endOffset();
+            window = before.window();
+            throw new IOException("the schema registry has not answered yet");
+        }
+    }
+
+    private void readOn(List<FoundRecord> found, long maxBytes, BooleanSupplier isLate) throws IOException {
+        long readBefore = reader.readBytes();
         BooleanSupplier isDone = () -> left() == 0
                 || found.size() >= query.limit()
                 || skipped.size() >= MAX_SKIPPED
-                || (passed() > 0 && Math.max(fetchedBytes, previews.readBytes() - readBefore) >= maxBytes);
+                || (passed() > 0 && Math.max(fetchedBytes, reader.readBytes() - readBefore) >= maxBytes);
         while (!isDone.getAsBoolean()) {
             if (query.isBackward()) {
                 fetchBackward(found, isDone);
@@ -86,6 +108,11 @@ final class PartitionScan {
     void unread(long offset) {
         fromOffset = Math.min(fromOffset, offset);
         endOffset = Math.max(endOffset, offset + 1);
+        undecoded.unread(offset);
+    }
+
+    Stream<SearchReport.Undecoded> undecoded() {
+        return undecoded.report();
     }
 
     SearchCursor.Range range() {
@@ -165,7 +192,11 @@ final class PartitionScan {
         }
         for (int i = 0; i < batches.size() && !isDone.getAsBoolean(); i++) {
             FetchedBatch batch = batches.get(i);
+            int foundBefore = found.size();
+            long counted = reader.undecoded();
             scan(batch, fromOffset, match -> found.add(match) && found.size() < query.limit());
+            undecoded.addBatch(
+                    found.subList(foundBefore, found.size()), counted, reader, false, found.size() == query.limit());
             long reached = found.size() < query.limit() ? batch.endOffset() : lastOffset(found) + 1;
             fromOffset = Math.max(fromOffset, Math.min(reached, endOffset));
         }
@@ -210,6 +241,7 @@ final class PartitionScan {
 
     private void scanBackward(FetchedBatch batch, long begin, List<FoundRecord> found) {
         int room = query.limit() - found.size();
+        long counted = reader.undecoded();
         ArrayDeque<FoundRecord> newest = new ArrayDeque<>();
         scan(batch, begin, match -> {
             if (newest.size() == room) {
@@ -218,6 +250,7 @@ final class PartitionScan {
             return newest.offerFirst(match);
         });
         found.addAll(newest);
+        undecoded.addBatch(List.copyOf(newest), counted, reader, true, found.size() == query.limit());
         endOffset = found.size() < query.limit() ? begin : lastOffset(found);
     }
 
@@ -228,13 +261,14 @@ final class PartitionScan {
             fetchedBytes += batch.bytes().remaining();
         }
         try {
-            previews.read(
+            reader.read(
                     batch.bytes(),
                     begin,
                     end,
-                    match -> wantsMore.test(new FoundRecord(
+                    (match, decodings) -> wantsMore.test(new FoundRecord(
                             partition.index(),
                             match,
+                            decodings,
                             batch.outcome(),
                             batch.header().producerId(),
                             batch.unmarkedEndOffset())));

@@ -5,6 +5,8 @@ import io.highwater.broker.observe.http.BadRequestException;
 import io.highwater.broker.peer.PeerRequests;
 import io.highwater.broker.thread.Threads;
 import io.highwater.broker.time.Clock;
+import io.highwater.console.schema.RecordDecoder;
+import io.highwater.console.schema.SchemaRegistry;
 import io.highwater.controlplane.TopicView;
 import io.highwater.storage.validation.RecordPreview;
 import io.highwater.storage.validation.RecordPreviews.Limits;
@@ -16,8 +18,10 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -37,11 +41,21 @@ public final class RecordSearches implements AutoCloseable {
     private static final Limits WHOLE = new Limits(256 << 10, 256 << 10, 1_000, 256 << 10);
 
     private static final int MAX_WAITING = 16;
+
+    /** A request waits so long for schemas, to spare its client another step. */
+    private static final long SCHEMA_WAIT_MS = 1_000;
+
+    private static final int MAX_SCHEMA_WAITS = 2;
     private static final int NOT_FOUND = 404;
     private static final int UNPROCESSABLE = 422;
     private static final int UNAVAILABLE = 503;
 
     private final PeerRequests peers;
+    private final @Nullable SchemaRegistry registry;
+
+    /** Only one request waits for schemas, because it keeps one of the few places of its route. */
+    private final Semaphore schemaWait = new Semaphore(1);
+
     private final ExecutorService thread = new ThreadPoolExecutor(
             1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(MAX_WAITING), Threads.named("highwater-searches"));
 
@@ -51,7 +65,8 @@ public final class RecordSearches implements AutoCloseable {
     private final KnownMarkers markers = new KnownMarkers();
 
     /** Starts no thread yet. The responses of {@code peers} are limited to {@link #maxBatchBytes}. */
-    public RecordSearches(PeerRequests peers) {
+    public RecordSearches(PeerRequests peers, @Nullable SchemaRegistry registry) {
+        this.registry = registry;
         this.peers = peers;
         this.sender = new SingleRequests(peers::send);
     }
@@ -69,8 +84,8 @@ public final class RecordSearches implements AutoCloseable {
      */
     public CompletionStage<SearchReport> step(
             TopicView topic, RecordQuery query, @Nullable SearchCursor cursor, BooleanSupplier isGone) {
-        return submit(isGone, isLate -> {
-            var step = new SearchStep(sender, topic, query, cursor, PREVIEW);
+        return decoding(topic, isGone, MAX_SCHEMA_WAITS, (decoder, isLate) -> {
+            var step = new SearchStep(sender, topic, query, cursor, PREVIEW, decoder);
             long wallMs = Clock.SYSTEM.wallMs();
             var unused = step.run(markers, isLate);
             return step.report(wallMs);
@@ -79,10 +94,18 @@ public final class RecordSearches implements AutoCloseable {
 
     /** One record as the page shows it. Fails with a {@link BadRequestException} that says why there is none. */
     public CompletionStage<ShownRecord> record(TopicView topic, int partition, long offset, BooleanSupplier isGone) {
-        return submit(
+        return decoding(
+                topic,
                 isGone,
-                isLate -> ShownRecord.of(
-                        read(topic, partition, offset, WHOLE, step -> step.runWithoutPostponing(markers, isLate)),
+                MAX_SCHEMA_WAITS,
+                (decoder, isLate) -> ShownRecord.of(
+                        read(
+                                topic,
+                                partition,
+                                offset,
+                                WHOLE,
+                                decoder,
+                                step -> step.runWithoutPostponing(markers, isLate)),
                         RecordQuery.Matching.SHOWN));
     }
 
@@ -90,8 +113,8 @@ public final class RecordSearches implements AutoCloseable {
     public CompletionStage<ByteBuffer> bytes(
             TopicView topic, int partition, long offset, PartName name, BooleanSupplier isGone) {
         return submit(isGone, isLate -> {
-            RecordPreview.Part part =
-                    name.in(read(topic, partition, offset, name.limits(maxBatchBytes()), step -> step.find(isLate))
+            RecordPreview.Part part = name.in(
+                    read(topic, partition, offset, name.limits(maxBatchBytes()), null, step -> step.find(isLate))
                             .preview());
             if (part == null) {
                 throw refusal(NOT_FOUND, "the " + name + " at offset " + offset + " is null");
@@ -106,10 +129,15 @@ public final class RecordSearches implements AutoCloseable {
     }
 
     private FoundRecord read(
-            TopicView topic, int partition, long offset, Limits limits, Function<SearchStep, List<FoundRecord>> run) {
+            TopicView topic,
+            int partition,
+            long offset,
+            Limits limits,
+            @Nullable RecordDecoder decoder,
+            Function<SearchStep, List<FoundRecord>> run) {
         var only = new SearchCursor(topic.id(), 0, List.of(new SearchCursor.Range(partition, offset, offset + 1, 1)));
-        var step =
-                new SearchStep(sender, topic, RecordQuery.of(partition, RecordQuery.Origin.START, 0, 1), only, limits);
+        var step = new SearchStep(
+                sender, topic, RecordQuery.of(partition, RecordQuery.Origin.START, 0, 1), only, limits, decoder);
         List<FoundRecord> found = run.apply(step);
         if (found.isEmpty()) {
             throw whyNone(step.report(0), offset);
@@ -125,6 +153,32 @@ public final class RecordSearches implements AutoCloseable {
         return isInLog && !report.skipped().isEmpty()
                 ? refusal(UNPROCESSABLE, report.skipped().get(0).reason())
                 : refusal(NOT_FOUND, "there is no record at offset " + offset);
+    }
+
+    /** Does the work again if the schemas that it has missed come soon. No thread waits for them. */
+    private <T> CompletionStage<T> decoding(
+            TopicView topic,
+            BooleanSupplier isGone,
+            int waitsLeft,
+            BiFunction<@Nullable RecordDecoder, BooleanSupplier, T> work) {
+        RecordDecoder decoder = registry == null ? null : new RecordDecoder(registry, topic.name(), false);
+        CompletionStage<T> result = submit(isGone, isLate -> work.apply(decoder, isLate));
+        if (decoder == null || waitsLeft == 0) {
+            return result;
+        }
+        return result.handle((value, failure) -> decoder)
+                .thenCompose(this::getsSchemas)
+                .thenCompose(hasThem -> hasThem ? decoding(topic, isGone, waitsLeft - 1, work) : result);
+    }
+
+    private CompletionStage<Boolean> getsSchemas(RecordDecoder decoder) {
+        if (decoder.misses() == 0 || !schemaWait.tryAcquire()) {
+            return CompletableFuture.completedFuture(false);
+        }
+        return decoder.lookups()
+                .thenApply(done -> true)
+                .completeOnTimeout(false, SCHEMA_WAIT_MS, TimeUnit.MILLISECONDS)
+                .whenComplete((hasThem, failure) -> schemaWait.release());
     }
 
     private <T> CompletionStage<T> submit(BooleanSupplier isGone, Function<BooleanSupplier, T> work) {
@@ -148,5 +202,8 @@ public final class RecordSearches implements AutoCloseable {
     public void close() {
         thread.shutdownNow();
         peers.close();
+        if (registry != null) {
+            registry.close();
+        }
     }
 }

@@ -1,5 +1,6 @@
 package io.highwater.console.records;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.highwater.console.view.Coverage;
 import java.util.ArrayList;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param passed how many offsets this step has moved on
  * @param left how many offsets remain, without those of the uncounted partitions
  * @param uncounted how many partitions have not been reached in any step, so that their size is unknown
+ * @param undecoded among the offsets that this step has passed; null if there are none
  * @param note why an offset that was asked for gives no records in some partitions; null if there is no such reason
  * @param coverage of this step
  */
@@ -30,6 +32,7 @@ public record SearchReport(
         int uncounted,
         List<Waiting> waiting,
         List<Skipped> skipped,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Undecoded undecoded,
         @Nullable String note,
         Bounds bounds,
         Coverage coverage) {
@@ -49,6 +52,20 @@ public record SearchReport(
                     partition,
                     firstOffset,
                     endOffset - 1,
+                    reason);
+        }
+    }
+
+    /** How many records have a schema, but were only searched as they are stored, and the reason for one of them. */
+    public record Undecoded(long records, String reason) {
+        /** As a gap of the coverage. */
+        @JsonProperty("text")
+        public String text() {
+            return String.format(
+                    Locale.ROOT,
+                    "%,d %s could not be decoded, and may hide matches. One reason: %s.",
+                    records,
+                    records == 1 ? "record" : "records",
                     reason);
         }
     }
@@ -75,7 +92,7 @@ public record SearchReport(
                 .orElse(null);
     }
 
-    static List<String> gaps(List<Waiting> waiting, List<Skipped> skipped) {
+    static List<String> gaps(List<Waiting> waiting, List<Skipped> skipped, @Nullable Undecoded undecoded) {
         Map<String, List<Integer>> byReason = new LinkedHashMap<>();
         waiting.forEach(each -> byReason.computeIfAbsent(each.reason, reason -> new ArrayList<>())
                 .add(each.partition));
@@ -84,7 +101,9 @@ public record SearchReport(
                                 .limit(MAX_NAMED)
                                 .map(each -> "Still to be read: " + named(each.getValue()) + ", because "
                                         + each.getKey() + "."),
-                        skipped.stream().map(Skipped::text))
+                        Stream.concat(
+                                skipped.stream().map(Skipped::text),
+                                Stream.ofNullable(undecoded).map(Undecoded::text)))
                 .toList();
     }
 

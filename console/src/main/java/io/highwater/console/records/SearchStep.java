@@ -2,6 +2,7 @@ package io.highwater.console.records;
 
 import io.highwater.broker.peer.FetchedBatch.Outcome;
 import io.highwater.console.records.SearchCursor.Range;
+import io.highwater.console.schema.RecordDecoder;
 import io.highwater.console.view.Coverage;
 import io.highwater.controlplane.TopicView;
 import io.highwater.storage.validation.RecordPreviews;
@@ -44,7 +45,8 @@ final class SearchStep {
             TopicView topic,
             RecordQuery query,
             @Nullable SearchCursor cursor,
-            RecordPreviews.Limits limits) {
+            RecordPreviews.Limits limits,
+            @Nullable RecordDecoder decoder) {
         this.topic = topic;
         this.query = query;
         this.isFirst = cursor == null;
@@ -60,9 +62,9 @@ final class SearchStep {
         }
         leaders = new LeaderReads(
                 sender, ranges.keySet().stream().map(topic.partitions()::get).toList());
-        var previews = new RecordPreviews(query.wanted().asFilter(), limits);
+        var reader = new MatchReader(query.wanted().asFilter(), limits, decoder);
         ranges.forEach((index, range) ->
-                scans.put(index, new PartitionScan(topic.partitions().get(index), range, query, leaders, previews)));
+                scans.put(index, new PartitionScan(topic.partitions().get(index), range, query, leaders, reader)));
     }
 
     /** Returns the matches, each with the outcome of its transaction. Makes at least one attempt, however late it is. */
@@ -136,6 +138,10 @@ final class SearchStep {
                 .toList();
         List<SearchReport.Skipped> skipped =
                 all.stream().flatMap(PartitionScan::skipped).toList();
+        SearchReport.Undecoded undecoded = all.stream()
+                .flatMap(PartitionScan::undecoded)
+                .reduce((one, other) -> new SearchReport.Undecoded(one.records() + other.records(), one.reason()))
+                .orElse(null);
         return new SearchReport(
                 found.stream()
                         .map(each -> ShownRecord.of(each, query.wanted().matching()))
@@ -146,9 +152,10 @@ final class SearchStep {
                 (int) all.stream().filter(scan -> !scan.hasBegun()).count(),
                 waiting,
                 skipped,
+                undecoded,
                 beyondEnd(),
                 bounds(),
-                Coverage.of(wallMs, SearchReport.gaps(waiting, skipped)));
+                Coverage.of(wallMs, SearchReport.gaps(waiting, skipped, undecoded)));
     }
 
     /** Before any is read, so that the moments of all leaders are close together. */

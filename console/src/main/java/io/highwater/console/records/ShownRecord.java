@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * One record as text. Its key and value are null if it has none.
  *
  * @param transaction null unless it is {@code transactional}
+ * @param decodedKey null without a schema registry, or if the key has no schema; as {@code decodedValue}
  * @param headers the first ones of {@code headerCount}
  * @param match null if no text was looked for
  */
@@ -27,6 +28,8 @@ public record ShownRecord(
         @Nullable Outcome transaction,
         @Nullable Part key,
         @Nullable Part value,
+        @JsonInclude(JsonInclude.Include.NON_NULL) Decodings.@Nullable Part decodedKey,
+        @JsonInclude(JsonInclude.Include.NON_NULL) Decodings.@Nullable Part decodedValue,
         List<Header> headers,
         int headerCount,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Match match) {
@@ -82,6 +85,8 @@ public record ShownRecord(
                 found.outcome(),
                 part(read.key(), form),
                 part(read.value(), form),
+                found.decodings().key(),
+                found.decodings().value(),
                 read.headers().stream()
                         .map(header -> new Header(part(header.key(), form), part(header.value(), form)))
                         .toList(),

@@ -302,7 +302,8 @@ class PartFinderTest {
                         MemoryRecords.withRecords(Compression.NONE, record).buffer(),
                         0,
                         1,
-                        each -> found.add(ShownRecord.of(new FoundRecord(0, each, null, -1, -1), matching)));
+                        each -> found.add(
+                                ShownRecord.of(new FoundRecord(0, each, Decodings.NONE, null, -1, -1), matching)));
         return found;
     }
 }

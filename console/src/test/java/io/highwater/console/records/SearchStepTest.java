@@ -434,7 +434,8 @@ class SearchStepTest {
                 leaders.topic(),
                 query,
                 cursor == null ? null : SearchCursor.parse(cursor),
-                new RecordPreviews.Limits(1_024, 16, 16, 0));
+                new RecordPreviews.Limits(1_024, 16, 16, 0),
+                null);
         assertThat(step.run(markers, isLate)).hasSizeLessThanOrEqualTo(query.limit());
         return step.report(0);
     }

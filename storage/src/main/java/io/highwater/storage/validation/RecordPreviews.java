@@ -120,6 +120,33 @@ public final class RecordPreviews {
      */
     public void read(ByteBuffer bytes, long fromOffset, long endOffset, Predicate<RecordPreview> found)
             throws IOException {
+        read(bytes, fromOffset, endOffset, filter.finder == null, found);
+    }
+
+    /** The same, but {@code found} also gets the records that lack the text. */
+    public void readAll(ByteBuffer bytes, long fromOffset, long endOffset, Predicate<RecordPreview> found)
+            throws IOException {
+        read(bytes, fromOffset, endOffset, true, found);
+    }
+
+    /** Looks for the text in another form of a key or value, such as its decoded one. */
+    public Optional<RecordPreview.Match> find(Field field, byte[] form) {
+        Finder finder = filter.fields.contains(field) ? filter.finder : null;
+        var part = new RecordPreview.Part(ByteBuffer.wrap(form), form.length);
+        Optional<RecordPreview.Excerpt> found = Optional.empty();
+        for (int from = 0;
+                finder != null && found.isEmpty() && from < form.length;
+                from += WINDOW_BYTES - OVERLAP_BYTES) {
+            int length = Math.min(WINDOW_BYTES, form.length - from);
+            System.arraycopy(form, from, window, 0, length);
+            found = finder.mayFind(window, length) ? finder.find(part, window, length) : Optional.empty();
+        }
+        return found.map(excerpt -> new RecordPreview.Match(field, -1, excerpt));
+    }
+
+    private void read(
+            ByteBuffer bytes, long fromOffset, long endOffset, boolean wantsAll, Predicate<RecordPreview> found)
+            throws IOException {
         RecordBatch batch = MemoryRecords.readableRecords(bytes).firstBatch();
         if (batch.magic() < RecordBatch.MAGIC_VALUE_V2) {
             throw new IOException("the batch has a format from before Kafka 0.11");
@@ -145,7 +172,7 @@ public final class RecordPreviews {
                 long offset = baseOffset + input.varint();
                 if (offset >= fromOffset && offset < endOffset && filter.hasTime(timestampMs)) {
                     int headerCount = readParts(input, end);
-                    boolean isMatch = filter.finder == null || match != null;
+                    boolean isMatch = wantsAll || match != null;
                     if (isMatch && !found.test(preview(batch, offset, timestampMs, headerCount))) {
                         return;
                     }

@@ -16,6 +16,9 @@ public enum HeapBound {
     SEARCHED_BATCH(
             HeapShare.of(1, 32).atLeastMiB(8).atMostMiB(32),
             "one stored batch that the live view searches, or one value that it saves"),
+    DECODED(
+            HeapShare.of(1, 128).atLeastMiB(2).atMostMiB(8),
+            "one key or value that the live view decodes, its JSON, and the texts of all schemas of the last minute"),
     READS(HeapShare.of(1, 8), "the last reads of all connections; with many connections, each read is smaller"),
     CLEANER_KEYS(
             HeapShare.of(1, 4), "the keys of all compactions, also if `log.cleaner.dedupe.buffer.size` allows more"),

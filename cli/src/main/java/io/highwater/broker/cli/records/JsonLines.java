@@ -42,8 +42,17 @@ final class JsonLines {
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
     private static final ObjectWriter ASCII = MAPPER.writer().with(JsonWriteFeature.ESCAPE_NON_ASCII);
 
-    private static final Set<String> FIELDS =
-            Set.of("topic", "partition", "offset", "timestamp", "transaction", "key", "value", "headers", "cut");
+    private static final Set<String> FIELDS = Set.of(
+            "topic",
+            "partition",
+            "offset",
+            "timestamp",
+            "transaction",
+            "key",
+            "value",
+            "headers",
+            "cut",
+            DecodedField.NAME);
     private static final Pattern SAVED = Pattern.compile("\\{\"topic\":\"[^\"]+\",.*\"offset\":\\d");
 
     /** The first line of indented JSON or of XML. */
@@ -70,7 +79,7 @@ final class JsonLines {
     }
 
     /** The line means the same either way, but only ASCII survives the code page of a pipe in PowerShell. */
-    static String write(ConsumerRecord<byte[], byte[]> record, boolean inAscii) {
+    static String write(ConsumerRecord<byte[], byte[]> record, LineDecoder.Parts decoded, boolean inAscii) {
         ObjectNode line = MAPPER.createObjectNode()
                 .put("topic", record.topic())
                 .put("partition", record.partition())
@@ -81,6 +90,10 @@ final class JsonLines {
         ArrayNode headers = line.putArray("headers");
         for (Header header : record.headers()) {
             put(headers.addObject().put("key", header.key()), "value", header.value());
+        }
+        ObjectNode readable = DecodedField.of(decoded.key(), decoded.value(), inAscii);
+        if (readable != null) {
+            line.set(DecodedField.NAME, readable);
         }
         try {
             return inAscii ? ASCII.writeValueAsString(line) : line.toString();
@@ -116,6 +129,7 @@ final class JsonLines {
                 throw new IOException("a record has no field " + Phrases.quoted(field.getKey()) + AS_VALUES);
             }
         }
+        DecodedField.check(line.path(DecodedField.NAME));
         return new LineRecord(
                 bytes(line.path("key"), "the key"),
                 bytes(line.path("value"), "the value"),

@@ -24,6 +24,7 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.jspecify.annotations.Nullable;
 
 /** One run of {@code highwater consume}. It joins no group, so that it cannot take partitions from an application. */
 public final class LineConsumer {
@@ -36,6 +37,7 @@ public final class LineConsumer {
     private final ChosenTopic topic;
     private final LineFormat format;
     private final ReadRange range;
+    private final @Nullable LineDecoder decoder;
     private final Shell shell;
     private final PrintStream out;
     private long printed;
@@ -43,7 +45,9 @@ public final class LineConsumer {
     private boolean hasNotedLoss;
     private volatile boolean isInterrupted;
 
-    public LineConsumer(ChosenTopic topic, LineFormat format, ReadRange range, Shell shell) {
+    public LineConsumer(
+            ChosenTopic topic, LineFormat format, ReadRange range, @Nullable LineDecoder decoder, Shell shell) {
+        this.decoder = decoder;
         this.topic = topic;
         this.format = format;
         this.range = range;
@@ -179,13 +183,15 @@ public final class LineConsumer {
                 cursor.endAt(partition, record.offset());
                 return new OffsetAndMetadata(record.offset(), record.leaderEpoch(), "");
             }
-            String loss = hasNotedLoss ? null : format.lossOf(record, shell.printsToTerminal());
+            var decoded = decoder == null ? LineDecoder.Parts.NONE : decoder.decode(record, format.hasKeys());
+            ConsumerRecord<byte[], byte[]> shown = format.isJson() ? record : decoded.replaceIn(record);
+            String loss = hasNotedLoss || decoded.hasFailure() ? null : format.lossOf(shown, shell.printsToTerminal());
             if (loss != null) {
                 hasNotedLoss = true;
                 shell.note("offset " + record.offset() + " of " + record.topic() + "-" + record.partition() + " " + loss
                         + "; --json keeps this and all other records as they are");
             }
-            format.print(record, out, shell.printsToTerminal());
+            format.print(shown, decoded, out, shell.printsToTerminal());
             printed++;
             bytes += Math.max(0L, record.serializedKeySize()) + Math.max(0, record.serializedValueSize());
         }

@@ -17,6 +17,10 @@ import org.jspecify.annotations.Nullable;
  * @param separator between key and value, where an empty key stands for none; null if lines have no key
  */
 public record LineFormat(boolean isJson, @Nullable String separator) {
+    boolean hasKeys() {
+        return isJson || separator != null;
+    }
+
     /** A blank line has none, unless it can be a value. */
     boolean hasRecord(String line) {
         return !line.isBlank() || (!isJson && (separator == null || line.contains(separator)));
@@ -67,13 +71,13 @@ public record LineFormat(boolean isJson, @Nullable String separator) {
     }
 
     /** A terminal gets control characters as their numbers, because it would obey them. */
-    void print(ConsumerRecord<byte[], byte[]> record, PrintStream out, boolean isTerminal) {
+    void print(ConsumerRecord<byte[], byte[]> record, LineDecoder.Parts decoded, PrintStream out, boolean isTerminal) {
         if (separator != null) {
             printPart(record.key(), out, isTerminal);
             out.writeBytes(separator.getBytes(UTF_8));
         }
         boolean inAscii = FileRules.OF_WINDOWS && !isTerminal; // elsewhere, grep must find letters as they are
-        printPart(isJson ? JsonLines.write(record, inAscii).getBytes(UTF_8) : record.value(), out, isTerminal);
+        printPart(isJson ? JsonLines.write(record, decoded, inAscii).getBytes(UTF_8) : record.value(), out, isTerminal);
         out.write('\n');
     }
 

@@ -1,0 +1,136 @@
+package io.highwater.console.records;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.highwater.console.schema.Decoded;
+import io.highwater.console.schema.RecordDecoder;
+import io.highwater.storage.validation.RecordPreview;
+import io.highwater.storage.validation.RecordPreview.Part;
+import io.highwater.storage.validation.RecordPreviews;
+import io.highwater.storage.validation.RecordPreviews.Field;
+import io.highwater.storage.validation.RecordPreviews.Limits;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiPredicate;
+import org.apache.kafka.common.utils.Utils;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the records of a batch that match as they are stored, or as a schema registry decodes them. For one step. */
+final class MatchReader {
+    /** As JSON. A step cannot end within a batch. */
+    private static final int MAX_DECODED_BATCH_BYTES = 64 << 20;
+
+    /** The id of a schema is looked for in so many. */
+    private static final int MAX_HEADERS = 1_000;
+
+    private static final ByteBuffer KEY_HEADER = UTF_8.encode(RecordDecoder.KEY_HEADER);
+    private static final ByteBuffer VALUE_HEADER = UTF_8.encode(RecordDecoder.VALUE_HEADER);
+
+    private final RecordPreviews.Filter filter;
+    private final Limits limits;
+    private final @Nullable RecordDecoder decoder;
+    private final RecordPreviews previews;
+    private long undecoded;
+    private String lastFailure = "";
+
+    /** @param decoder null without a registry */
+    MatchReader(RecordPreviews.Filter filter, Limits limits, @Nullable RecordDecoder decoder) {
+        this.filter = filter;
+        this.limits = limits;
+        this.decoder = decoder;
+        int whole = decoder == null ? 0 : decoder.maxPartBytes() + 1; // so that it sees which are larger
+        previews = new RecordPreviews(
+                filter, decoder == null ? limits : new Limits(whole, whole, MAX_HEADERS, limits.headerBytes()));
+    }
+
+    /** As {@link RecordPreviews#read}. */
+    void read(ByteBuffer batch, long fromOffset, long endOffset, BiPredicate<RecordPreview, Decodings> found)
+            throws IOException {
+        RecordDecoder schemas = decoder;
+        if (schemas == null) {
+            previews.read(batch, fromOffset, endOffset, match -> found.test(match, Decodings.NONE));
+        } else {
+            schemas.beginBatch(MAX_DECODED_BATCH_BYTES);
+            previews.readAll(batch, fromOffset, endOffset, record -> offer(record, schemas, found));
+        }
+    }
+
+    /** After decompression, and as JSON. */
+    long readBytes() {
+        return previews.readBytes() + (decoder == null ? 0 : decoder.workBytes());
+    }
+
+    /** See {@link RecordDecoder#misses}. */
+    long misses() {
+        return decoder == null ? 0 : decoder.misses();
+    }
+
+    /** The records so far in which a part that is searched could not be decoded. */
+    long undecoded() {
+        return undecoded;
+    }
+
+    String lastFailure() {
+        return lastFailure;
+    }
+
+    private boolean offer(RecordPreview record, RecordDecoder schemas, BiPredicate<RecordPreview, Decodings> found) {
+        Decoded key = schemas.decode(true, bytes(record.key()), bytes(record.value()), header(record, KEY_HEADER));
+        Decoded value = schemas.decode(false, bytes(record.value()), bytes(record.key()), header(record, VALUE_HEADER));
+        boolean isCounted = hasFailed(Field.VALUE, value) || hasFailed(Field.KEY, key);
+        undecoded += isCounted ? 1 : 0;
+        RecordPreview.Match match =
+                find(Field.KEY, key).or(() -> find(Field.VALUE, value)).orElse(record.match());
+        if (match == null && filter.finder() != null) {
+            return true;
+        }
+        List<RecordPreview.Header> headers = record.headers();
+        return found.test(
+                new RecordPreview(
+                        record.offset(),
+                        record.timestampMs(),
+                        record.isTransactional(),
+                        cut(record.key(), limits.keyBytes()),
+                        cut(record.value(), limits.valueBytes()),
+                        List.copyOf(headers.subList(0, Math.min(headers.size(), limits.headers()))),
+                        record.headerCount(),
+                        match),
+                new Decodings(
+                        Decodings.Part.of(key, limits.keyBytes()),
+                        Decodings.Part.of(value, limits.valueBytes()),
+                        isCounted,
+                        undecoded));
+    }
+
+    private boolean hasFailed(Field field, @Nullable Decoded part) {
+        if (part == null || part.failure() == null || !filter.fields().contains(field)) {
+            return false;
+        }
+        lastFailure = part.failure();
+        return true;
+    }
+
+    private Optional<RecordPreview.Match> find(Field field, @Nullable Decoded part) {
+        return part == null || part.json() == null ? Optional.empty() : previews.find(field, part.json());
+    }
+
+    private static @Nullable ByteBuffer header(RecordPreview record, ByteBuffer name) {
+        ByteBuffer last = null;
+        for (RecordPreview.Header each : record.headers()) {
+            last = name.equals(bytes(each.key())) ? bytes(each.value()) : last;
+        }
+        return last;
+    }
+
+    private static @Nullable ByteBuffer bytes(@Nullable Part part) {
+        return part == null ? null : part.start();
+    }
+
+    private static @Nullable Part cut(@Nullable Part part, int maxBytes) {
+        return part == null || part.start().remaining() <= maxBytes
+                ? part
+                : new Part(ByteBuffer.wrap(Utils.toArray(part.start(), maxBytes)), part.sizeBytes());
+    }
+}

@@ -1,0 +1,162 @@
+package io.highwater.console.schema;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalTime;
+import java.time.format.DateTimeFormatter;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import org.apache.avro.LogicalTypes;
+import org.apache.avro.NameValidator;
+import org.apache.avro.Schema;
+import org.apache.kafka.common.utils.internals.ByteUtils;
+
+/** Writes Avro as JSON while it reads. It makes no objects of the schema's types, so no schema can name a class. */
+final class AvroFormat implements PayloadFormat {
+    private final Schema root;
+
+    /** @param references each after those that it needs */
+    AvroFormat(String text, Iterable<String> references) {
+        // The registry has accepted it, and the reader of a record needs no defaults.
+        Schema.Parser parser = new Schema.Parser(NameValidator.NO_VALIDATION).setValidateDefaults(false);
+        references.forEach(parser::parse);
+        root = parser.parse(text);
+    }
+
+    @Override
+    public void write(ByteBuffer frame, ByteBuffer payload, JsonOutput out) throws IOException {
+        if (root.getType() == Schema.Type.BYTES && root.getLogicalType() == null) {
+            out.json.writeBinary(take(payload, payload.remaining())); // Confluent's serializers write no length
+        } else {
+            write(root, payload.order(ByteOrder.LITTLE_ENDIAN), out);
+        }
+    }
+
+    private static void write(Schema schema, ByteBuffer in, JsonOutput out) throws IOException {
+        JsonGenerator json = out.json;
+        switch (schema.getType()) {
+            case RECORD -> {
+                json.writeStartObject();
+                for (Schema.Field field : schema.getFields()) {
+                    json.writeFieldName(field.name());
+                    write(field.schema(), in, out);
+                }
+                json.writeEndObject();
+            }
+            case ARRAY -> {
+                json.writeStartArray();
+                writeItems(schema.getElementType(), false, in, out);
+                json.writeEndArray();
+            }
+            case MAP -> {
+                json.writeStartObject();
+                writeItems(schema.getValueType(), true, in, out);
+                json.writeEndObject();
+            }
+            case UNION -> write(schema.getTypes().get(ByteUtils.readVarint(in)), in, out);
+            case ENUM -> json.writeString(schema.getEnumSymbols().get(ByteUtils.readVarint(in)));
+            case STRING -> json.writeString(JsonOutput.text(bytes(in)));
+            case BYTES -> writeBytes(schema, bytes(in), out);
+            case FIXED -> writeBytes(schema, take(in, schema.getFixedSize()), out);
+            case INT -> writeNumber(schema, Math.toIntExact(ByteUtils.readVarlong(in)), json);
+            case LONG -> writeNumber(schema, ByteUtils.readVarlong(in), json);
+            case FLOAT -> json.writeNumber(in.getFloat());
+            case DOUBLE -> json.writeNumber(in.getDouble());
+            case BOOLEAN -> json.writeBoolean(Objects.checkIndex(in.get(), 2) == 1);
+            case NULL -> json.writeNull();
+        }
+    }
+
+    /** Each item writes something, so the limit of the output ends any count. */
+    private static void writeItems(Schema item, boolean hasKeys, ByteBuffer in, JsonOutput out) throws IOException {
+        for (long count = ByteUtils.readVarlong(in); count != 0; count = ByteUtils.readVarlong(in)) {
+            if (count < 0) {
+                long unusedBlockBytes = ByteUtils.readVarlong(in);
+            }
+            for (long left = Math.absExact(count); left > 0; left--) {
+                if (hasKeys) {
+                    out.json.writeFieldName(JsonOutput.text(bytes(in)));
+                }
+                write(item, in, out);
+            }
+        }
+    }
+
+    private static void writeNumber(Schema schema, long number, JsonGenerator json) throws IOException {
+        String time;
+        try {
+            time = switch (logicalName(schema)) {
+                case "date" -> LocalDate.ofEpochDay(number).toString();
+                case "time-millis" -> timeOfDay(TimeUnit.MILLISECONDS.toNanos(number));
+                case "time-micros" -> timeOfDay(TimeUnit.MICROSECONDS.toNanos(number));
+                case "timestamp-millis" -> Instant.ofEpochMilli(number).toString();
+                case "timestamp-micros" -> ofMicros(number).toString();
+                case "timestamp-nanos" -> Instant.EPOCH.plusNanos(number).toString();
+                case "local-timestamp-millis" -> local(Instant.ofEpochMilli(number));
+                case "local-timestamp-micros" -> local(ofMicros(number));
+                case "local-timestamp-nanos" -> local(Instant.EPOCH.plusNanos(number));
+                default -> null;
+            };
+        } catch (DateTimeException outOfRange) {
+            time = null;
+        }
+        if (time == null) {
+            json.writeNumber(number);
+        } else {
+            json.writeString(time);
+        }
+    }
+
+    private static void writeBytes(Schema schema, byte[] bytes, JsonOutput out) throws IOException {
+        ByteBuffer in = ByteBuffer.wrap(bytes);
+        switch (logicalName(schema)) {
+            case "decimal" -> out.writeDecimal(bytes, ((LogicalTypes.Decimal) schema.getLogicalType()).getScale());
+            case "big-decimal" -> out.writeDecimal(bytes(in), ByteUtils.readVarint(in));
+            case "uuid" -> out.json.writeString(new UUID(in.getLong(), in.getLong()).toString());
+            case "duration" ->
+                out.json.writeString("P"
+                        + Integer.toUnsignedString(
+                                in.order(ByteOrder.LITTLE_ENDIAN).getInt()) + "M"
+                        + Integer.toUnsignedString(in.getInt()) + "DT"
+                        + BigDecimal.valueOf(Integer.toUnsignedLong(in.getInt()), 3) + "S");
+            default -> out.json.writeBinary(bytes);
+        }
+    }
+
+    private static String logicalName(Schema schema) {
+        return schema.getLogicalType() == null ? "" : schema.getLogicalType().getName();
+    }
+
+    private static Instant ofMicros(long micros) {
+        return Instant.ofEpochSecond(micros / 1_000_000, micros % 1_000_000 * 1_000);
+    }
+
+    private static String timeOfDay(long nanos) {
+        return DateTimeFormatter.ISO_LOCAL_TIME.format(LocalTime.ofNanoOfDay(nanos));
+    }
+
+    private static String local(Instant time) {
+        return time.toString().replace("Z", "");
+    }
+
+    private static byte[] bytes(ByteBuffer in) {
+        return take(in, ByteUtils.readVarlong(in));
+    }
+
+    private static byte[] take(ByteBuffer in, long length) {
+        if (length > in.remaining()) {
+            throw new BufferUnderflowException();
+        }
+        byte[] bytes = new byte[Math.toIntExact(length)];
+        in.get(bytes);
+        return bytes;
+    }
+}

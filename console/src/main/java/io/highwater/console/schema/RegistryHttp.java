@@ -1,0 +1,158 @@
+package io.highwater.console.schema;
+
+import io.highwater.broker.thread.Threads;
+import io.highwater.broker.time.Clock;
+import io.highwater.controlplane.pem.PemEngineFactory;
+import io.highwater.coordination.history.Phrases;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLSocketFactory;
+import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.SslConfigs;
+import org.jspecify.annotations.Nullable;
+
+/** Asks the servers of a registry in turn, and waits. It follows no redirect, and repeats no text of theirs. Any thread. */
+final class RegistryHttp implements AutoCloseable {
+    static final int MAX_ANSWER_BYTES = 1 << 20;
+
+    /** After so many calls in a row that no server has answered, calls fail at once for {@link #REST_MS}. */
+    private static final int MAX_SILENT_CALLS = 3;
+
+    private static final long REST_MS = 5_000;
+
+    /** So soon it uses renewed certificates. */
+    private static final long CERTIFICATES_MS = 60_000;
+
+    private final RegistrySettings settings;
+    private final Clock clock;
+    private final ScheduledThreadPoolExecutor timer = Threads.timer("highwater-schema-timer");
+    private final AtomicInteger silentCalls = new AtomicInteger();
+    private volatile String lastFailure = "";
+    private volatile long lastFailureMs;
+
+    /** The server that has answered last. */
+    private volatile int first;
+
+    private @Nullable SSLSocketFactory sockets;
+    private long socketsMs;
+
+    /** @throws KafkaException if the files for TLS cannot be used */
+    RegistryHttp(RegistrySettings settings, Clock clock) {
+        this.settings = settings;
+        this.clock = clock;
+        sockets = settings.ssl.isEmpty() ? null : readCertificates();
+        socketsMs = clock.monotonicMs();
+    }
+
+    /** Null if the registry has nothing at this path. */
+    byte @Nullable [] get(String path) throws UndecodableException {
+        if (silentCalls.get() >= MAX_SILENT_CALLS && clock.monotonicMs() - lastFailureMs < REST_MS) {
+            throw new UndecodableException.NoAnswer(lastFailure);
+        }
+        String failure = "";
+        boolean isSilent = true;
+        int begin = first;
+        for (int i = 0; i < settings.servers.size(); i++) {
+            int index = (begin + i) % settings.servers.size();
+            RegistrySettings.Server server = settings.servers.get(index);
+            try {
+                byte[] body = call(server, path);
+                first = index;
+                silentCalls.set(0);
+                return body;
+            } catch (IOException | RuntimeException e) {
+                boolean hasAnswered = e instanceof UndecodableException;
+                isSilent &= !hasAnswered;
+                failure = "the schema registry at " + server + " "
+                        + (hasAnswered ? e.getMessage() : "does not answer: " + UndecodableException.causeOf(e));
+            }
+        }
+        lastFailure = failure;
+        lastFailureMs = clock.monotonicMs();
+        silentCalls.set(isSilent ? silentCalls.get() + 1 : 0);
+        throw new UndecodableException.NoAnswer(failure);
+    }
+
+    private byte @Nullable [] call(RegistrySettings.Server server, String path) throws IOException {
+        var connection =
+                (HttpURLConnection) URI.create(server.address() + path).toURL().openConnection();
+        if (connection instanceof HttpsURLConnection secure) {
+            secure.setSSLSocketFactory(sockets());
+            if ("".equals(settings.ssl.get(SslConfigs.SSL_ENDPOINT_IDENTIFICATION_ALGORITHM_CONFIG))) {
+                secure.setHostnameVerifier((name, session) -> true); // the truststore still has to know the certificate
+            }
+        }
+        server.headers().forEach(connection::setRequestProperty);
+        connection.setRequestProperty("Accept", "application/vnd.schemaregistry.v1+json, application/json");
+        connection.setRequestProperty("Connection", "close");
+        connection.setInstanceFollowRedirects(false);
+        connection.setConnectTimeout(settings.connectTimeoutMs);
+        connection.setReadTimeout(settings.readTimeoutMs);
+        // The timeout of a read does not end headers that come byte by byte.
+        long limitMs = (long) settings.connectTimeoutMs + settings.readTimeoutMs;
+        Future<?> alarm = timer.schedule(connection::disconnect, limitMs, TimeUnit.MILLISECONDS);
+        try {
+            int status = connection.getResponseCode();
+            alarm.cancel(false);
+            if (status == HttpURLConnection.HTTP_NOT_FOUND) {
+                return null;
+            } else if (status != HttpURLConnection.HTTP_OK) {
+                throw new UndecodableException("answers with status " + status + meaningOf(status));
+            }
+            return read(connection.getInputStream());
+        } finally {
+            alarm.cancel(false);
+            connection.disconnect();
+        }
+    }
+
+    private static String meaningOf(int status) {
+        if (status == HttpURLConnection.HTTP_UNAUTHORIZED || status == HttpURLConnection.HTTP_FORBIDDEN) {
+            return ", so it needs another login";
+        }
+        return status / 100 == 3 ? ", a redirect, which is not followed" : "";
+    }
+
+    private byte[] read(InputStream body) throws IOException {
+        long deadlineMs = clock.monotonicMs() + settings.readTimeoutMs;
+        var all = new ByteArrayOutputStream();
+        byte[] piece = new byte[8_192];
+        for (int length = body.read(piece); length >= 0; length = body.read(piece)) {
+            all.write(piece, 0, length);
+            if (all.size() > MAX_ANSWER_BYTES) {
+                throw new UndecodableException("sends an answer of over " + Phrases.size(MAX_ANSWER_BYTES));
+            } else if (clock.monotonicMs() > deadlineMs) {
+                throw new IOException("its answer has not ended after " + Phrases.duration(settings.readTimeoutMs));
+            }
+        }
+        return all.toByteArray();
+    }
+
+    private synchronized SSLSocketFactory sockets() {
+        if (sockets == null || clock.monotonicMs() - socketsMs >= CERTIFICATES_MS) {
+            sockets = readCertificates();
+            socketsMs = clock.monotonicMs();
+        }
+        return sockets;
+    }
+
+    private SSLSocketFactory readCertificates() {
+        try (PemEngineFactory factory = new PemEngineFactory()) {
+            factory.configure(new ConfigDef().withClientSslSupport().parse(settings.ssl));
+            return factory.sslContext().getSocketFactory();
+        }
+    }
+
+    @Override
+    public void close() {
+        timer.shutdownNow();
+    }
+}

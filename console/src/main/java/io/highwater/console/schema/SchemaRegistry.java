@@ -1,0 +1,144 @@
+package io.highwater.console.schema;
+
+import io.highwater.broker.thread.Threads;
+import io.highwater.broker.time.Clock;
+import io.highwater.coordination.history.Phrases;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Looks schemas up on threads of its own, and remembers the results. Only time removes a schema, so a reader that comes
+ * back for one finds it, or the reason why there is none. Any thread; nothing here waits.
+ */
+public final class SchemaRegistry implements AutoCloseable {
+    /** A registry that was reset gives its ids to other schemas. */
+    static final long SCHEMA_MS = 60_000;
+
+    static final long FAILURE_MS = 5_000;
+
+    /** A failure is also remembered for so many times as long as it took, so that readers mostly read, and rarely wait. */
+    private static final int FAILURE_FACTOR = 4;
+
+    private static final int THREADS = 4;
+    private static final int MAX_QUEUED = 256;
+    private static final int MAX_FAILURES = 1_000;
+    private static final int MIN_SCHEMA_BYTES = 1_024;
+
+    /** What a lookup has found. A subject that exists has neither a format nor a failure. */
+    record Found(@Nullable PayloadFormat format, @Nullable UndecodableException failure, int bytes, long expiryMs) {}
+
+    /** Of all remembered schemas as text, of one part, and of its JSON. */
+    final int maxBytes;
+
+    private final RegistryHttp http;
+    private final Clock clock;
+    private final ThreadPoolExecutor threads = new ThreadPoolExecutor(
+            THREADS,
+            THREADS,
+            1,
+            TimeUnit.MINUTES,
+            new ArrayBlockingQueue<>(MAX_QUEUED),
+            Threads.numbered("highwater-schemas"));
+
+    /** By {@link SchemaId} or the name of a subject, the oldest first. */
+    private final Map<Object, CompletableFuture<Found>> lookups = new LinkedHashMap<>();
+
+    /**
+     * Calls nothing yet.
+     *
+     * @throws KafkaException if the files for TLS cannot be used
+     */
+    public SchemaRegistry(RegistrySettings settings, int maxBytes, Clock clock) {
+        this.http = new RegistryHttp(settings, clock);
+        this.maxBytes = maxBytes;
+        this.clock = clock;
+        threads.allowCoreThreadTimeOut(true);
+    }
+
+    /** The lookup that is running or remembered, or null. */
+    synchronized @Nullable CompletableFuture<Found> known(Object key) {
+        CompletableFuture<Found> lookup = lookups.get(key);
+        return lookup == null || hasExpired(lookup) ? null : lookup;
+    }
+
+    /** The same, or a new one. It does not fail. */
+    synchronized CompletableFuture<Found> lookUp(Object key) {
+        CompletableFuture<Found> known = known(key);
+        if (known != null) {
+            return known;
+        }
+        CompletableFuture<Found> lookup = new CompletableFuture<>();
+        SchemaLoader loader = new SchemaLoader(http, clock);
+        try {
+            threads.execute(() -> remember(lookup, load(key, loader)));
+            lookups.remove(key);
+            lookups.put(key, lookup);
+        } catch (RejectedExecutionException e) {
+            lookup.complete(
+                    failed(new UndecodableException.NoAnswer("too many lookups wait for the schema registry"), 0));
+        }
+        return lookup;
+    }
+
+    private Found load(Object key, SchemaLoader loader) {
+        long startMs = clock.monotonicMs();
+        try {
+            PayloadFormat format = null;
+            if (key instanceof SchemaId id) {
+                format = loader.load(id);
+            } else {
+                loader.require(key.toString());
+            }
+            return new Found(
+                    format, null, Math.max(MIN_SCHEMA_BYTES, loader.fetchedBytes()), clock.monotonicMs() + SCHEMA_MS);
+        } catch (UndecodableException e) {
+            return failed(e, clock.monotonicMs() - startMs);
+        } catch (IOException | RuntimeException | StackOverflowError e) {
+            String reason =
+                    e instanceof StackOverflowError ? "it is nested too deeply" : UndecodableException.causeOf(e);
+            return failed(new UndecodableException(key + " cannot be used: " + reason), clock.monotonicMs() - startMs);
+        }
+    }
+
+    private synchronized void remember(CompletableFuture<Found> lookup, Found found) {
+        lookups.values().removeIf(this::hasExpired);
+        List<CompletableFuture<Found>> failures = lookups.values().stream()
+                .filter(each -> each.isDone() && each.join().failure() != null)
+                .toList();
+        if (failures.size() >= MAX_FAILURES) {
+            lookups.values().remove(failures.get(0));
+        }
+        long usedBytes = lookups.values().stream()
+                .mapToLong(each -> each.isDone() ? each.join().bytes() : 0)
+                .sum();
+        lookup.complete(
+                usedBytes + found.bytes() <= maxBytes
+                        ? found
+                        : failed(
+                                new UndecodableException.NoAnswer(
+                                        "the schemas of the last minute have over " + Phrases.size(maxBytes)),
+                                0));
+    }
+
+    private Found failed(UndecodableException failure, long tookMs) {
+        return new Found(null, failure, 0, clock.monotonicMs() + FAILURE_MS + FAILURE_FACTOR * tookMs);
+    }
+
+    private boolean hasExpired(CompletableFuture<Found> lookup) {
+        return lookup.isDone() && clock.monotonicMs() >= lookup.join().expiryMs();
+    }
+
+    @Override
+    public void close() {
+        threads.shutdownNow();
+        http.close();
+    }
+}
