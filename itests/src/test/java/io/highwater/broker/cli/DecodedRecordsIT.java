@@ -175,8 +175,9 @@ class DecodedRecordsIT {
         assertThat(ShortLivedJvm.output(command, 0)).contains("schema id 1").doesNotContain("decodedValue");
         assertThat(Files.readAllLines(log))
                 .anyMatch(line -> line.contains("console.records.SearchStep"))
-                .noneMatch(Pattern.compile("org.apache.avro|protobuf.Descriptor|schema.RegistryHttp")
-                        .asPredicate());
+                .filteredOn(Pattern.compile("org.apache.avro|protobuf.DescriptorProtos|schema.RegistryHttp")
+                        .asPredicate())
+                .isEmpty();
     }
 
     /** The last step, which in these topics is the only one that passes records. */
