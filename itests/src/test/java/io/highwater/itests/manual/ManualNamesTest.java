@@ -35,11 +35,15 @@ class ManualNamesTest {
             "(io|org|java|net|networkaddress|quarkus|spring|image|spec)\\..*|.*\\.(properties|json|txt|md|js|ya?ml|xml|pem|p12|sh"
                     + "|jar|log|metadata|logger|service|version|tmp|internal|mjs|jsa|com|kafka|local)|backup\\.restore|aux\\.x");
 
-    /** Settings of S3 and of plugins, of Kafka's libraries, and of Kafka before 4.0. */
+    /** Settings of S3, of plugins and of schema registries, of Kafka's libraries, and of Kafka before 4.0. */
     private static final List<String> OTHER_NAMES =
             List.of(("aws.access.key.id aws.secret.access.key aws.secret.session.token"
                             + " s3.api.call.timeout s3.path.style.access.enabled s3.sse.kms.key.id s3.storage.class key.prefix"
                             + " custom.metadata.fields.include"
+                            + " schema.registry.url basic.auth.user.info basic.auth.credentials.source bearer.auth.token"
+                            + " bearer.auth.credentials.source bearer.auth.logical.cluster bearer.auth.identity.pool.id"
+                            + " http.connect.timeout.ms http.read.timeout.ms schema.registry.ssl.truststore.location"
+                            + " schema.registry.ssl.truststore.type highwater.schema.registry.basic.auth.user.info"
                             + " rsm.config.storage.aws.access.key.id rsm.config.storage.aws.secret.access.key"
                             + " highwater.backup.config.storage.aws.access.key.id"
                             + " highwater.backup.config.storage.aws.secret.access.key"
