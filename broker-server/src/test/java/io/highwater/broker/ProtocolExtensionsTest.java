@@ -220,6 +220,7 @@ class ProtocolExtensionsTest {
     @CsvSource({
         "broker.cluster.balance.BalanceCommand, PREFIX, highwater.moves.command.",
         "controlplane.MoveSettings, STORED, highwater.moves.",
+        "controlplane.MoveSettings, PREPARED, highwater.moves.prepared.",
         "broker.backup.BackupStep, PREFIX, highwater.backup.step:",
         "broker.config.Listeners, HTTP, HIGHWATER_HTTP",
         "broker.api.RequestRouter, BROKER_CLIENT_IDS, broker-",

@@ -43,7 +43,7 @@ public final class StartingBroker {
                 : limit.refuse(StateKind.PARTITIONS);
     }
 
-    /** @param what follows "waiting for" */
+    /** Waits for a stage. The text follows "waiting for". */
     public void await(Supplier<String> what, CompletionStage<?> stage) throws IOException {
         readiness.setNotReady(() -> "it is waiting for " + what.get());
         waits.starting(what, stage);

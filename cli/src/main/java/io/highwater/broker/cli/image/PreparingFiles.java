@@ -14,6 +14,8 @@ public final class PreparingFiles {
     private PreparingFiles() {}
 
     /**
+     * The file first, and then the topics of the variable.
+     *
      * @param option the file of {@code --apply}, which wins over that of a variable
      * @param variables those of a container; empty outside one
      */

@@ -4,7 +4,7 @@ package io.highwater.broker.cli.prepare;
  * Decides whether a broker waits for others before it creates topics. Never if that would keep it out of a cluster of
  * several brokers that is in use.
  *
- * @param isNew whether the cluster has no topics yet, apart from those that this preparation makes
+ * @param isNew whether the cluster has no topics of users, and never had one of the file
  * @param isOnlyVoter whether this node is the only controller
  * @param voters how many static controllers there are, if they are likely to be brokers too
  */

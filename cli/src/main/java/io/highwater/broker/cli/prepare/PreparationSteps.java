@@ -11,12 +11,10 @@ import io.highwater.coordination.history.Phrases;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.IntSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,12 +40,9 @@ final class PreparationSteps {
         this.config = broker.config();
         this.writes = new ControllerWrites(broker);
         this.topics = topics;
-        List<Item.Topic> pending = pending(topics);
-        Set<String> others = new HashSet<>(cluster.image().topicNames());
-        others.removeIf(name -> name.startsWith("__"));
-        pending.forEach(topic -> others.remove(topic.wanted().name()));
+        boolean hasTopics = cluster.image().topicNames().stream().anyMatch(name -> !name.startsWith("__"));
         this.rules = new BrokerWait(
-                others.isEmpty() && pending.size() == topics.size(),
+                !hasTopics && pending(topics).size() == topics.size(),
                 StartMistakes.isOnlyVoter(config),
                 config.isController() ? config.quorumVoters().size() : 0);
     }
