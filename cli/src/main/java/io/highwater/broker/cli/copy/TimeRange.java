@@ -8,9 +8,9 @@ public record TimeRange(long fromMs, long untilMs) {
 
     /** {@link Instant#MIN} and {@link Instant#MAX} are beyond all timestamps. */
     public static TimeRange of(Instant from, Instant until) {
-        return new TimeRange(
-                millisOf(from) + (from.getNano() % 1_000_000 == 0 || from.equals(Instant.MAX) ? 0 : 1),
-                millisOf(until));
+        // A timestamp has whole milliseconds, so the first time is rounded up.
+        boolean isEdge = from.equals(Instant.MIN) || from.equals(Instant.MAX);
+        return new TimeRange(millisOf(isEdge ? from : from.plusNanos(999_999)), millisOf(until));
     }
 
     private static long millisOf(Instant time) {
