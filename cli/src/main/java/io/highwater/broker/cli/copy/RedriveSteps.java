@@ -8,9 +8,9 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.acl.AclOperation;
@@ -32,7 +32,7 @@ final class RedriveSteps {
     private final Map<String, TargetRules> rules = new HashMap<>();
     private final Set<String> notes = new HashSet<>();
 
-    private final SortedMap<Place, RawRecord> records = new TreeMap<>();
+    private final NavigableMap<Place, RawRecord> records = new TreeMap<>();
     private long bytes;
     private SentOriginals.@Nullable Interrupted earlier;
 
