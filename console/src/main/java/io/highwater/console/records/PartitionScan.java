@@ -63,14 +63,14 @@ final class PartitionScan {
     /**
      * Adds matches in the direction of the search, until there are enough, or about {@code maxBytes} are read, or the
      * time is over. What it has found before a failure stays valid. If a schema is still being fetched, it fails and
-     * takes all back, so that nothing waits for a registry. It has read on by then, to ask for all schemas at once.
+     * takes all back, so that nothing waits for a registry. It reads only the fetch in which that happens.
      */
     void read(List<FoundRecord> found, long maxBytes, BooleanSupplier isLate) throws IOException {
         fitToLog();
         SearchCursor.Range before = range();
         long missesBefore = reader.misses();
         try {
-            readOn(found, maxBytes, isLate);
+            readOn(found, maxBytes, () -> isLate.getAsBoolean() || reader.misses() > missesBefore);
         } catch (IOException | KafkaException e) {
             if (reader.misses() == missesBefore) {
                 throw e;

@@ -84,7 +84,7 @@ public final class RecordSearches implements AutoCloseable {
      */
     public CompletionStage<SearchReport> step(
             TopicView topic, RecordQuery query, @Nullable SearchCursor cursor, BooleanSupplier isGone) {
-        return decoding(topic, isGone, MAX_SCHEMA_WAITS, (decoder, isLate) -> {
+        return decoding(topic, query.beganMs(), isGone, MAX_SCHEMA_WAITS, (decoder, isLate) -> {
             var step = new SearchStep(sender, topic, query, cursor, PREVIEW, decoder);
             long wallMs = Clock.SYSTEM.wallMs();
             var unused = step.run(markers, isLate);
@@ -96,6 +96,7 @@ public final class RecordSearches implements AutoCloseable {
     public CompletionStage<ShownRecord> record(TopicView topic, int partition, long offset, BooleanSupplier isGone) {
         return decoding(
                 topic,
+                Clock.SYSTEM.wallMs(),
                 isGone,
                 MAX_SCHEMA_WAITS,
                 (decoder, isLate) -> ShownRecord.of(
@@ -158,17 +159,19 @@ public final class RecordSearches implements AutoCloseable {
     /** Does the work again if the schemas that it has missed come soon. No thread waits for them. */
     private <T> CompletionStage<T> decoding(
             TopicView topic,
+            long beganMs,
             BooleanSupplier isGone,
             int waitsLeft,
             BiFunction<@Nullable RecordDecoder, BooleanSupplier, T> work) {
-        RecordDecoder decoder = registry == null ? null : new RecordDecoder(registry, topic.name(), false);
+        RecordDecoder decoder =
+                registry == null ? null : new RecordDecoder(registry, topic.name(), Clock.SYSTEM.wallMs() - beganMs);
         CompletionStage<T> result = submit(isGone, isLate -> work.apply(decoder, isLate));
         if (decoder == null || waitsLeft == 0) {
             return result;
         }
         return result.handle((value, failure) -> decoder)
                 .thenCompose(this::getsSchemas)
-                .thenCompose(hasThem -> hasThem ? decoding(topic, isGone, waitsLeft - 1, work) : result);
+                .thenCompose(hasThem -> hasThem ? decoding(topic, beganMs, isGone, waitsLeft - 1, work) : result);
     }
 
     private CompletionStage<Boolean> getsSchemas(RecordDecoder decoder) {

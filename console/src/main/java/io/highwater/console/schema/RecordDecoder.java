@@ -29,14 +29,25 @@ public final class RecordDecoder {
     private final String keySubject;
     private final String valueSubject;
     private final boolean waits;
+    private final long timeMs;
     private final Set<Object> asked = new HashSet<>();
     private final Map<Object, CompletableFuture<?>> pending = new HashMap<>();
     private long misses;
     private long workBytes;
     private long maxWorkBytes = Long.MAX_VALUE;
 
-    /** @param waits whether it waits for the registry; otherwise it counts a {@linkplain #misses miss} */
-    public RecordDecoder(SchemaRegistry registry, String topic, boolean waits) {
+    /** Waits for the registry. */
+    public RecordDecoder(SchemaRegistry registry, String topic) {
+        this(registry, topic, true, 0);
+    }
+
+    /** For one step of a search that began so long ago. It never waits, but counts a {@linkplain #misses miss}. */
+    public RecordDecoder(SchemaRegistry registry, String topic, long ageMs) {
+        this(registry, topic, false, ageMs);
+    }
+
+    private RecordDecoder(SchemaRegistry registry, String topic, boolean waits, long ageMs) {
+        this.timeMs = registry.timeOfSearch(ageMs);
         this.registry = registry;
         this.keySubject = topic + "-key";
         this.valueSubject = topic + "-value";
@@ -131,7 +142,7 @@ public final class RecordDecoder {
         if (waits) {
             return registry.lookUp(key).join();
         }
-        CompletableFuture<SchemaRegistry.Found> known = registry.known(key);
+        CompletableFuture<SchemaRegistry.Found> known = registry.known(key, timeMs);
         if (known != null && known.isDone() && known.join().failure() == null) {
             return known.join();
         } else if (key instanceof SchemaId && asked.size() >= MAX_LOOKUPS && !asked.contains(key)) {

@@ -63,15 +63,23 @@ public final class SchemaRegistry implements AutoCloseable {
         threads.allowCoreThreadTimeOut(true);
     }
 
-    /** The lookup that is running or remembered, or null. */
-    synchronized @Nullable CompletableFuture<Found> known(Object key) {
+    /**
+     * The time by which a search of this age judges what has expired. It moves on once a minute: if each result expired by
+     * itself, a slow search could miss another one in each step, and never advance.
+     */
+    long timeOfSearch(long ageMs) {
+        return clock.monotonicMs() - Math.max(0, ageMs) % SCHEMA_MS;
+    }
+
+    /** The lookup that is running, or had not expired at that time; otherwise null. */
+    synchronized @Nullable CompletableFuture<Found> known(Object key, long atMs) {
         CompletableFuture<Found> lookup = lookups.get(key);
-        return lookup == null || hasExpired(lookup) ? null : lookup;
+        return lookup == null || hasExpired(lookup, atMs) ? null : lookup;
     }
 
     /** The same, or a new one. It does not fail. */
     synchronized CompletableFuture<Found> lookUp(Object key) {
-        CompletableFuture<Found> known = known(key);
+        CompletableFuture<Found> known = known(key, clock.monotonicMs());
         if (known != null) {
             return known;
         }
@@ -109,18 +117,17 @@ public final class SchemaRegistry implements AutoCloseable {
     }
 
     private synchronized void remember(CompletableFuture<Found> lookup, Found found) {
-        lookups.values().removeIf(this::hasExpired);
+        long nowMs = clock.monotonicMs();
+        long keptFromMs = usedBytes() + found.bytes() <= maxBytes ? nowMs - SCHEMA_MS : nowMs;
+        lookups.values().removeIf(each -> hasExpired(each, keptFromMs));
         List<CompletableFuture<Found>> failures = lookups.values().stream()
                 .filter(each -> each.isDone() && each.join().failure() != null)
                 .toList();
         if (failures.size() >= MAX_FAILURES) {
             lookups.values().remove(failures.get(0));
         }
-        long usedBytes = lookups.values().stream()
-                .mapToLong(each -> each.isDone() ? each.join().bytes() : 0)
-                .sum();
         lookup.complete(
-                usedBytes + found.bytes() <= maxBytes
+                usedBytes() + found.bytes() <= maxBytes
                         ? found
                         : failed(
                                 new UndecodableException.NoAnswer(
@@ -128,12 +135,18 @@ public final class SchemaRegistry implements AutoCloseable {
                                 0));
     }
 
+    private long usedBytes() {
+        return lookups.values().stream()
+                .mapToLong(each -> each.isDone() ? each.join().bytes() : 0)
+                .sum();
+    }
+
     private Found failed(UndecodableException failure, long tookMs) {
         return new Found(null, failure, 0, clock.monotonicMs() + FAILURE_MS + FAILURE_FACTOR * tookMs);
     }
 
-    private boolean hasExpired(CompletableFuture<Found> lookup) {
-        return lookup.isDone() && clock.monotonicMs() >= lookup.join().expiryMs();
+    private static boolean hasExpired(CompletableFuture<Found> lookup, long atMs) {
+        return lookup.isDone() && atMs >= lookup.join().expiryMs();
     }
 
     @Override

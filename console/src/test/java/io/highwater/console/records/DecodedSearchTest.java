@@ -117,7 +117,7 @@ class DecodedSearchTest {
         var query = new RecordQuery(0, 9, origin, -1, wanted, limit, 0);
         SearchCursor cursor = null;
         while (true) {
-            var decoder = new RecordDecoder(registry, "t", false);
+            var decoder = new RecordDecoder(registry, "t", 30_000);
             var step = new SearchStep(
                     leaders, leaders.topic(), query, cursor, new RecordPreviews.Limits(1_024, 1_024, 16, 0), decoder);
             var unused = step.run(new KnownMarkers(), () -> false);

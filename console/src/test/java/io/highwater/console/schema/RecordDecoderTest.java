@@ -33,7 +33,7 @@ class RecordDecoderTest {
     private final StandInRegistry server = new StandInRegistry();
     private final SchemaRegistry registry =
             new SchemaRegistry(new RegistrySettings("", Map.of("url", server.url())), 2 << 20, Clock.SYSTEM);
-    private final RecordDecoder decoder = new RecordDecoder(registry, "t", true);
+    private final RecordDecoder decoder = new RecordDecoder(registry, "t");
 
     @AfterEach
     void stop() {

@@ -70,6 +70,22 @@ class SchemaRegistryTest {
     }
 
     @Test
+    void aSlowSearchMissesNoResultThatItHasAskedFor() {
+        SchemaRegistry registry = new SchemaRegistry(RegistrySettings.ofClient(Map.of(), server.url()), 1 << 20, clock);
+        opened.add(registry);
+        assertThat(value(new RecordDecoder(registry, "t"), 1)).contains("has no");
+        server.register(1, "s", "AVRO", "'int'");
+        skippedMs.addAndGet(SchemaRegistry.SCHEMA_MS - 1);
+        assertThat(value(new RecordDecoder(registry, "t"), 2)).contains("has no");
+
+        assertThat(value(new RecordDecoder(registry, "t", skippedMs.get()), 1)).contains("has no");
+        RecordDecoder later = new RecordDecoder(registry, "t", skippedMs.incrementAndGet());
+        assertThat(value(later, 1)).isIn("0", "the schema registry has not answered yet");
+        later.lookups().join();
+        assertThat(value(later, 1)).isEqualTo("0");
+    }
+
+    @Test
     void theRememberedSchemasHaveALimit() {
         RecordDecoder decoder = decoder(server.url(), Map.of());
         IntStream.rangeClosed(1, 3).forEach(id -> server.register(id, "s", "AVRO", "'int'" + " ".repeat(800_000)));
@@ -209,7 +225,7 @@ class SchemaRegistryTest {
     private RecordDecoder decoder(String url, Map<String, String> settings) {
         SchemaRegistry registry = new SchemaRegistry(RegistrySettings.ofClient(settings, url), 2 << 20, clock);
         opened.add(registry);
-        return new RecordDecoder(registry, "t", true);
+        return new RecordDecoder(registry, "t");
     }
 
     private static String value(RecordDecoder decoder, int id) {

@@ -60,7 +60,7 @@ public final class LineDecoder implements AutoCloseable {
 
     private LineDecoder(RegistrySettings settings, String topic, Shell shell) {
         this.registry = new SchemaRegistry(settings, MAX_BYTES, Clock.SYSTEM);
-        this.decoder = new RecordDecoder(registry, topic, true);
+        this.decoder = new RecordDecoder(registry, topic);
         this.shell = shell;
     }
 
