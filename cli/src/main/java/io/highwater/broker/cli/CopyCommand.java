@@ -3,6 +3,7 @@ package io.highwater.broker.cli;
 import io.highwater.broker.cli.client.ClusterConnection;
 import io.highwater.broker.cli.copy.ClusterAccess;
 import io.highwater.broker.cli.copy.CopyRequest;
+import io.highwater.broker.cli.copy.InternalTopics;
 import io.highwater.broker.cli.copy.TopicCopy;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -47,7 +48,7 @@ final class CopyCommand extends TransferCommand {
         super.check();
         exclude(from, offset);
         refuseIf(operands.size() == 1 && !hasOtherCluster(), "copy needs a target topic, or --to-bootstrap-server");
-        refuseIf(TopicCopy.isInternal(target()), target() + " is internal, and cannot be the target");
+        refuseIf(InternalTopics.contains(target()), target() + " is internal, and cannot be the target");
         refuseIf(times().fromMs() == Long.MAX_VALUE, "--from end leaves nothing to copy");
         refuseIf(endOffset.or(Long.MAX_VALUE) <= offset.or(0L), "--end-offset must be above the first offset");
     }

@@ -1,6 +1,7 @@
 package io.highwater.broker.cli.apply;
 
 import io.highwater.broker.boot.StartRefusedException;
+import io.highwater.broker.cli.copy.InternalTopics;
 import io.highwater.coordination.history.Phrases;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -52,7 +53,7 @@ record BrokerQuestions(CurrentBroker broker) {
         broker.ask(MetadataRequest.Builder.allTopics(), MetadataResponseData.class)
                 .topics()
                 .forEach(topic -> names.add(topic.name()));
-        names.removeIf(ClusterFileParser::isInternal);
+        names.removeIf(InternalTopics::contains);
         return names;
     }
 

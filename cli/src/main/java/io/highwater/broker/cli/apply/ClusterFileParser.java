@@ -2,6 +2,7 @@ package io.highwater.broker.cli.apply;
 
 import io.highwater.broker.cli.apply.ClusterFile.Setting;
 import io.highwater.broker.cli.apply.YamlNodes.Field;
+import io.highwater.broker.cli.copy.InternalTopics;
 import io.highwater.coordination.history.Phrases;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -27,13 +28,6 @@ final class ClusterFileParser {
         this.name = name;
         this.mistakes = new Mistakes(name);
         this.yaml = new YamlNodes(mistakes);
-    }
-
-    /** Whether the cluster creates and owns this topic. */
-    static boolean isInternal(String topic) {
-        return Topic.isInternal(topic)
-                || topic.equals(Topic.CLUSTER_METADATA_TOPIC_NAME)
-                || topic.equals("__remote_log_metadata");
     }
 
     ClusterFile parse(String text) {
@@ -65,7 +59,7 @@ final class ClusterFileParser {
         Map<String, Field> byUnifiedName = new HashMap<>();
         for (Field topic : yaml.mapping(all).values()) {
             Topic.validate(topic.key(), "the topic's name", cause -> mistakes.add(topic.line(), Phrases.cut(cause)));
-            if (isInternal(topic.key())) {
+            if (InternalTopics.contains(topic.key())) {
                 mistakes.add(topic.line(), topic.key() + " is an internal topic, which the cluster manages itself");
             }
             Field other = byUnifiedName.putIfAbsent(Topic.unifyCollisionChars(topic.key()), topic);

@@ -2,6 +2,7 @@ package io.highwater.broker.cli.apply;
 
 import io.highwater.broker.boot.StartRefusedException;
 import io.highwater.broker.cli.client.ClusterConnection;
+import io.highwater.broker.cli.copy.InternalTopics;
 import io.highwater.coordination.history.Phrases;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -60,7 +61,7 @@ public final class Export {
             admin.describeLogDirs(brokers.stream().map(Node::id).toList()).allDescriptions().get().values().stream()
                     .flatMap(directories -> directories.values().stream())
                     .flatMap(directory -> directory.replicaInfos().keySet().stream())
-                    .filter(partition -> !ClusterFileParser.isInternal(partition.topic()))
+                    .filter(partition -> !InternalTopics.contains(partition.topic()))
                     .forEach(partition -> names.add(partition.topic()));
         } catch (ExecutionException e) {
             throw connection.failure(e);

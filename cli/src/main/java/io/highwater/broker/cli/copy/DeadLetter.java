@@ -25,7 +25,11 @@ record DeadLetter(Place place, long timestamp, String group, Place original, boo
         String topic = origin == null ? null : origin.topic();
         Integer index = origin == null ? null : origin.partition();
         Long offset = origin == null ? null : origin.offset();
-        if (topic == null || index == null || offset == null || !Topic.isValid(topic) || TopicCopy.isInternal(topic)) {
+        if (topic == null
+                || index == null
+                || offset == null
+                || !Topic.isValid(topic)
+                || InternalTopics.contains(topic)) {
             return null;
         }
         String id = Origin.last(headers, "__highwater.topic.id");

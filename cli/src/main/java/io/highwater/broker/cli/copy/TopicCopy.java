@@ -18,7 +18,6 @@ import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.internals.Topic;
 import org.jspecify.annotations.Nullable;
 
 /** One run of {@code highwater copy}. A second thread reads the next step while this one writes. */
@@ -43,11 +42,6 @@ public final class TopicCopy {
         this.to = to;
         this.request = request;
         this.console = to.retries().console();
-    }
-
-    /** Whether only the cluster and these commands may write the topic. */
-    public static boolean isInternal(String topic) {
-        return Topic.isInternal(topic) || topic.equals("__remote_log_metadata") || topic.equals(PositionTopic.NAME);
     }
 
     /** Returns the exit code. */
