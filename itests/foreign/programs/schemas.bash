@@ -1,6 +1,7 @@
 # confluent-kafka writes records with the schemas in an Apicurio Registry, and `highwater consume` decodes them.
+# shellcheck disable=SC2034,SC2154  # run shares its variables with each program
 program='confluent-kafka 2.14 with Apicurio Registry 3.3.3'
-checks='`highwater consume` decodes Avro, Protobuf and JSON Schema to the same values as that library'
+checks='highwater consume decodes Avro, Protobuf and JSON Schema to the same values as that library'
 
 prepare() {
     java25=$(java25)

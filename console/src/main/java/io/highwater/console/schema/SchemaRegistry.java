@@ -120,11 +120,13 @@ public final class SchemaRegistry implements AutoCloseable {
         long nowMs = clock.monotonicMs();
         long keptFromMs = usedBytes() + found.bytes() <= maxBytes ? nowMs - SCHEMA_MS : nowMs;
         lookups.values().removeIf(each -> hasExpired(each, keptFromMs));
-        List<CompletableFuture<Found>> failures = lookups.values().stream()
-                .filter(each -> each.isDone() && each.join().failure() != null)
+        List<Object> failures = lookups.entrySet().stream()
+                .filter(each ->
+                        each.getValue().isDone() && each.getValue().join().failure() != null)
+                .map(Map.Entry::getKey)
                 .toList();
         if (failures.size() >= MAX_FAILURES) {
-            lookups.values().remove(failures.get(0));
+            lookups.remove(failures.get(0));
         }
         lookup.complete(
                 usedBytes() + found.bytes() <= maxBytes

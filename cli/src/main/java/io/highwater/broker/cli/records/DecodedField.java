@@ -95,7 +95,7 @@ final class DecodedField {
     }
 
     private static long hash(JsonNode node) {
-        long hash = node.getNodeType().ordinal();
+        long hash = hash(node.getNodeType().name());
         if (node.isObject()) {
             for (Map.Entry<String, JsonNode> field : node.properties()) {
                 hash += mix(hash(field.getKey()), hash(field.getValue()));
