@@ -19,9 +19,6 @@ import org.jspecify.annotations.Nullable;
 
 /** {@code highwater cluster up}. */
 final class ClusterUpCommand extends ClusterStep {
-    /** More than {@link ClusterFile} takes, which refuses the rest. */
-    private static final int MAX_READ_BYTES = 64 << 20;
-
     private final Option<String> set =
             option("--set NAME=VALUE", "for a new cluster: a setting of all nodes; can be repeated", Values::setting);
     private final Option<Boolean> secure = flag(
@@ -72,7 +69,7 @@ final class ClusterUpCommand extends ClusterStep {
     private byte[] checked(Path file, ClusterFolder folder, int nodes) {
         byte[] content;
         try (InputStream in = Files.newInputStream(file)) {
-            content = in.readNBytes(MAX_READ_BYTES);
+            content = in.readNBytes(ClusterFile.MAX_BYTES + 1); // enough for it to refuse a larger one
         } catch (IOException e) {
             throw new StartRefusedException("cannot read " + file + ": " + Reason.of(e), e);
         }

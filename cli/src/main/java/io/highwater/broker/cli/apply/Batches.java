@@ -6,11 +6,14 @@ import java.util.List;
 import java.util.function.ToLongFunction;
 
 /** Splits items into requests. */
-final class Batches {
+public final class Batches {
+    /** The controller writes at most 10,000 records for one request, and brokers take seconds for as many partitions. */
+    public static final int MAX_RECORDS = 5_000;
+
     private Batches() {}
 
     /** Keeps the order. An item above the limit gets a batch of its own. */
-    static <T> List<List<T>> of(Collection<T> items, long maxWeight, ToLongFunction<T> weight) {
+    public static <T> List<List<T>> of(Collection<T> items, long maxWeight, ToLongFunction<T> weight) {
         List<List<T>> batches = new ArrayList<>();
         long sum = 0;
         for (T item : items) {

@@ -41,9 +41,6 @@ import org.jspecify.annotations.Nullable;
  * @param progress gets a line after each of several batches
  */
 record ChangeRequests(Admin admin, boolean validateOnly, Consumer<String> progress) {
-    /** The controller writes at most 10,000 records for one request, and brokers take seconds for as many partitions. */
-    static final int MAX_RECORDS = 5_000;
-
     /** The controller's limit, so that nearly each file's ACLs take effect together. */
     private static final int MAX_ACLS = 10_000;
 
@@ -64,7 +61,7 @@ record ChangeRequests(Admin admin, boolean validateOnly, Consumer<String> progre
     List<Refusal> create(List<Topic> topics, Accepted accepted) throws ExecutionException, InterruptedException {
         List<List<Topic>> batches = Batches.of(
                 topics,
-                MAX_RECORDS,
+                Batches.MAX_RECORDS,
                 topic -> 1L
                         + Objects.requireNonNullElse(topic.partitions(), ASSUMED_PARTITIONS)
                         + topic.values().size());
@@ -97,7 +94,7 @@ record ChangeRequests(Admin admin, boolean validateOnly, Consumer<String> progre
         Map<String, List<Change>> byTopic = new LinkedHashMap<>();
         changes.forEach(change -> byTopic.computeIfAbsent(change.topic().name(), none -> new ArrayList<>())
                 .add(change));
-        return send("settings", Batches.of(byTopic.values(), MAX_RECORDS, List::size), some -> {
+        return send("settings", Batches.of(byTopic.values(), Batches.MAX_RECORDS, List::size), some -> {
             Map<ConfigResource, Collection<AlterConfigOp>> operations = new HashMap<>();
             some.forEach(its -> operations.put(
                     resource(its), its.stream().map(ChangeRequests::operation).toList()));
@@ -111,7 +108,10 @@ record ChangeRequests(Admin admin, boolean validateOnly, Consumer<String> progre
     List<Refusal> addPartitions(List<Count> counts) throws ExecutionException, InterruptedException {
         return send(
                 "partitions",
-                Batches.of(counts, MAX_RECORDS, more -> more.to() - more.now().partitions()),
+                Batches.of(
+                        counts,
+                        Batches.MAX_RECORDS,
+                        more -> more.to() - more.now().partitions()),
                 some -> {
                     Map<String, NewPartitions> totals = new HashMap<>();
                     some.forEach(more -> totals.put(more.topic().name(), NewPartitions.increaseTo(more.to())));
@@ -125,7 +125,7 @@ record ChangeRequests(Admin admin, boolean validateOnly, Consumer<String> progre
     List<Refusal> setQuotas(List<Quota> quotas) throws ExecutionException, InterruptedException {
         return send(
                 "quotas",
-                Batches.of(quotas, MAX_RECORDS, quota -> quota.values().size()),
+                Batches.of(quotas, Batches.MAX_RECORDS, quota -> quota.values().size()),
                 some -> {
                     var answers = admin.alterClientQuotas(
                                     some.stream()

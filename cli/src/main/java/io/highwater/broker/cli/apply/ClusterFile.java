@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record ClusterFile(String name, List<Topic> topics, List<Acl> acls, List<Quota> quotas) {
     /** 10,000 topics with 30 settings each take about 11 MiB. */
-    static final int MAX_BYTES = 16 << 20;
+    public static final int MAX_BYTES = 16 << 20;
 
     /**
      * What is null is the broker's default for a new topic, and stays as it is for an existing one.

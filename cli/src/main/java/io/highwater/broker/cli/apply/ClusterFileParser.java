@@ -35,7 +35,8 @@ final class ClusterFileParser {
         if (isExported && text.lines().noneMatch(line -> line.strip().equals(ClusterFileWriter.END))) {
             throw mistakes.only(
                     (int) text.lines().count(),
-                    "the file is cut off: export has ended it with the line \"" + ClusterFileWriter.END + "\"");
+                    "the file is cut off: export has ended it with the line \"" + ClusterFileWriter.END
+                            + "\". If you have shortened it yourself, add that line again");
         }
         try {
             Map<String, Field> parts = yaml.mapping(yaml.document(text), List.of("topics", "acls", "quotas"));

@@ -15,11 +15,11 @@ import org.apache.kafka.common.config.ConfigException;
 import org.jspecify.annotations.Nullable;
 
 /** What the texts of topics' settings mean. The cluster may know other settings, and has the last word. Pure. */
-final class SettingValues {
+public final class SettingValues {
     private SettingValues() {}
 
     /** Whether Kafka reads both as the same, such as {@code .50} and {@code 0.5}. */
-    static boolean areEqual(String name, @Nullable String one, @Nullable String other) {
+    public static boolean areEqual(String name, @Nullable String one, @Nullable String other) {
         return Objects.equals(one, other) || Objects.equals(parse(name, one), parse(name, other));
     }
 
@@ -41,7 +41,7 @@ final class SettingValues {
     }
 
     /** Why a cluster refuses this setting, if that shows without it. A cluster names only the first of a topic. */
-    static @Nullable String mistakeIn(String name, String text) {
+    public static @Nullable String mistakeIn(String name, String text) {
         Setting setting = SettingTable.TOPIC.find(name);
         if (setting == null) {
             return "unknown setting " + Phrases.quoted(name)

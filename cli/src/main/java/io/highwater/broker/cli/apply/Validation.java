@@ -97,7 +97,7 @@ final class Validation {
                 .filter(topic -> newPartitions.containsKey(topic.name()))
                 .findFirst()
                 .orElse(null);
-        if (one == null && total > ChangeRequests.MAX_RECORDS) { // they were not validated in one request
+        if (one == null && total > Batches.MAX_RECORDS) { // they were not validated in one request
             Topic standIn = new Topic(
                     "t" + Uuid.randomUuid(),
                     1,

@@ -2,6 +2,7 @@ package io.highwater.broker.cli.prepare;
 
 import io.highwater.broker.boot.Reason;
 import io.highwater.broker.boot.StartingBroker;
+import io.highwater.broker.cli.apply.Batches;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.controlplane.access.NodeRights;
 import java.io.IOException;
@@ -33,9 +34,6 @@ import org.apache.kafka.common.requests.IncrementalAlterConfigsRequest;
 
 /** Sends items to the controller, as the node's own user. Each method returns why some of them were refused. */
 final class ControllerWrites {
-    /** The controller writes at most 10,000 records for one request. */
-    private static final int MAX_RECORDS = 5_000;
-
     /** Each request can be repeated without harm. */
     private static final int MAX_ATTEMPTS = 20;
 
@@ -51,26 +49,18 @@ final class ControllerWrites {
     Map<Item, String> topics(List<Item.Topic> topics, boolean validateOnly) throws IOException {
         BrokerConfig config = broker.config();
         Map<Item, String> refused = new LinkedHashMap<>();
-        List<Item.Topic> batch = new ArrayList<>();
-        long records = 0;
-        for (Item.Topic topic : topics) {
-            long own = 1L + topic.partitions(config) + topic.wanted().values().size();
-            if (records + own > MAX_RECORDS) {
-                refused.putAll(someTopics(batch, validateOnly));
-                batch.clear();
-                records = 0;
-            }
-            batch.add(topic);
-            records += own;
+        for (List<Item.Topic> batch : Batches.of(
+                topics,
+                Batches.MAX_RECORDS,
+                topic -> 1L + topic.partitions(config) + topic.wanted().values().size())) {
+            refused.putAll(someTopics(batch, validateOnly));
         }
-        refused.putAll(someTopics(batch, validateOnly));
         return refused;
     }
 
     Map<Item, String> acls(List<Item.Acl> acls) throws IOException {
         Map<Item, String> refused = new LinkedHashMap<>();
-        for (int from = 0; from < acls.size(); from += MAX_RECORDS) {
-            List<Item.Acl> batch = acls.subList(from, Math.min(acls.size(), from + MAX_RECORDS));
+        for (List<Item.Acl> batch : Batches.of(acls, Batches.MAX_RECORDS, acl -> 1)) {
             var request = new CreateAclsRequestData();
             batch.forEach(acl -> request.creations().add(CreateAclsRequest.aclCreation(acl.binding())));
             refused.putAll(send(
@@ -134,9 +124,6 @@ final class ControllerWrites {
     }
 
     private Map<Item, String> someTopics(List<Item.Topic> batch, boolean validateOnly) throws IOException {
-        if (batch.isEmpty()) {
-            return Map.of();
-        }
         var request = new CreateTopicsRequestData().setTimeoutMs(TIMEOUT_MS).setValidateOnly(validateOnly);
         batch.forEach(topic -> request.topics().add(creatable(topic)));
         return send(

@@ -1,15 +1,16 @@
 package io.highwater.broker.cli.prepare;
 
 import io.highwater.broker.cli.apply.ClusterFile;
+import io.highwater.broker.cli.apply.SettingValues;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.controlplane.ClusterImage;
-import io.highwater.controlplane.ControlPlane;
 import io.highwater.controlplane.TopicView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.acl.AclBinding;
@@ -17,7 +18,6 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.DescribeClientQuotasRequestData;
 import org.apache.kafka.common.message.DescribeClientQuotasRequestData.ComponentData;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
-import org.apache.kafka.common.requests.DescribeAclsRequest;
 import org.apache.kafka.common.requests.DescribeClientQuotasRequest;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +38,7 @@ sealed interface Item {
 
     /** How the cluster's one differs from the file's; null if the cluster has none. */
     @Nullable
-    List<String> differences(ControlPlane cluster);
+    List<String> differences(ClusterImage image, Set<AclBinding> acls);
 
     record Topic(String file, int line, ClusterFile.Topic wanted) implements Item {
         @Override
@@ -56,8 +56,7 @@ sealed interface Item {
         }
 
         @Override
-        public @Nullable List<String> differences(ControlPlane cluster) {
-            ClusterImage image = cluster.image();
+        public @Nullable List<String> differences(ClusterImage image, Set<AclBinding> acls) {
             TopicView topic = image.topic(wanted.name());
             if (topic == null) {
                 return null;
@@ -70,7 +69,11 @@ sealed interface Item {
                     wanted.replicationFactor(),
                     found);
             Map<String, String> own = image.config(new ConfigResource(ConfigResource.Type.TOPIC, wanted.name()));
-            wanted.values().forEach((name, value) -> compare(name, own.getOrDefault(name, "unset"), value, found));
+            wanted.values().forEach((name, value) -> {
+                if (!SettingValues.areEqual(name, own.get(name), value)) {
+                    compare(name, own.getOrDefault(name, "unset"), value, found);
+                }
+            });
             return found;
         }
     }
@@ -103,9 +106,8 @@ sealed interface Item {
         }
 
         @Override
-        public @Nullable List<String> differences(ControlPlane cluster) {
-            var request = new DescribeAclsRequest.Builder(binding.toFilter()).build();
-            return cluster.securityMetadata().acls(request.data()).resources().isEmpty() ? null : List.of();
+        public @Nullable List<String> differences(ClusterImage image, Set<AclBinding> acls) {
+            return acls.contains(binding) ? List.of() : null;
         }
     }
 
@@ -121,7 +123,7 @@ sealed interface Item {
         }
 
         @Override
-        public @Nullable List<String> differences(ControlPlane cluster) {
+        public @Nullable List<String> differences(ClusterImage image, Set<AclBinding> acls) {
             var request = new DescribeClientQuotasRequestData().setStrict(true);
             entity.entries()
                     .forEach((type, match) -> request.components()
@@ -132,7 +134,7 @@ sealed interface Item {
                                             match == null
                                                     ? DescribeClientQuotasRequest.MATCH_TYPE_DEFAULT
                                                     : DescribeClientQuotasRequest.MATCH_TYPE_EXACT)));
-            var entries = cluster.image().clientQuotas().describe(request).entries();
+            var entries = image.clientQuotas().describe(request).entries();
             if (entries == null) {
                 return null;
             }

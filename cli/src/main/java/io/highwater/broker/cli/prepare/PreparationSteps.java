@@ -15,7 +15,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.IntSupplier;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.requests.DescribeAclsRequest;
+import org.apache.kafka.common.requests.DescribeAclsResponse;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -92,9 +97,10 @@ final class PreparationSteps {
 
     void logDifferences(List<List<? extends Item>> all) {
         PreparedItems prepared = new PreparedItems(cluster.image());
+        Set<AclBinding> acls = acls();
         List<String> lines = new ArrayList<>();
         all.stream().flatMap(List::stream).filter(prepared::contains).forEach(item -> {
-            List<String> found = item.differences(cluster);
+            List<String> found = item.differences(cluster.image(), acls);
             if (found == null) {
                 lines.add(line(item, "was deleted, and a start does not bring it back; highwater apply does"));
             } else if (!found.isEmpty()) {
@@ -137,7 +143,17 @@ final class PreparationSteps {
     }
 
     private <T extends Item> List<T> missing(List<T> items) {
-        return items.stream().filter(item -> item.differences(cluster) == null).toList();
+        Set<AclBinding> acls = acls();
+        return items.stream()
+                .filter(item -> item.differences(cluster.image(), acls) == null)
+                .toList();
+    }
+
+    /** All at once, because the authorizer reads all of them for any filter. */
+    private Set<AclBinding> acls() {
+        var request = new DescribeAclsRequest.Builder(AclBindingFilter.ANY).build();
+        return Set.copyOf(DescribeAclsResponse.aclBindings(
+                cluster.securityMetadata().acls(request.data()).resources()));
     }
 
     private void finish(String kind, List<? extends Item> pending, Map<Item, String> refused) throws IOException {

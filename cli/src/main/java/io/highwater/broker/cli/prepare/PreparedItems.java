@@ -1,5 +1,6 @@
 package io.highwater.broker.cli.prepare;
 
+import io.highwater.broker.cli.apply.Batches;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.MoveSettings;
 import java.nio.charset.StandardCharsets;
@@ -40,8 +41,8 @@ final class PreparedItems {
     static Map<String, String> settingsFor(List<? extends Item> items) {
         List<String> all = items.stream().map(item -> hash(item.key())).sorted().toList();
         Map<String, String> settings = new HashMap<>();
-        for (int from = 0; from < all.size(); from += HASHES_PER_SETTING) {
-            String value = String.join(",", all.subList(from, Math.min(all.size(), from + HASHES_PER_SETTING)));
+        for (List<String> some : Batches.of(all, HASHES_PER_SETTING, hash -> 1)) {
+            String value = String.join(",", some);
             settings.put(MoveSettings.PREPARED + hash(value), value);
         }
         return settings;

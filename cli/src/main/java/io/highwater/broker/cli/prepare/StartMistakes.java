@@ -3,11 +3,8 @@ package io.highwater.broker.cli.prepare;
 import io.highwater.broker.boot.Node;
 import io.highwater.broker.cli.apply.ClusterFile;
 import io.highwater.broker.cli.apply.Mistakes;
+import io.highwater.broker.cli.apply.SettingValues;
 import io.highwater.broker.config.BrokerConfig;
-import io.highwater.broker.config.InvalidSettingException;
-import io.highwater.broker.config.Setting;
-import io.highwater.broker.config.SettingTable;
-import io.highwater.broker.config.SimilarName;
 import io.highwater.controlplane.Hosts;
 import io.highwater.controlplane.format.NodeFormat;
 import java.util.HashMap;
@@ -93,21 +90,9 @@ final class StartMistakes {
     }
 
     private static void checkSetting(String name, ClusterFile.Setting given, Mistakes mistakes) {
-        Setting setting = SettingTable.TOPIC.find(name);
-        if (setting == null) {
-            mistakes.add(
-                    given.line(),
-                    "topics have no setting " + name
-                            + SimilarName.among(
-                                            SettingTable.TOPIC.all().stream().map(Setting::name), name)
-                                    .map(near -> "; did you mean " + near + "?")
-                                    .orElse(""));
-            return;
-        }
-        try {
-            setting.parse(given.value());
-        } catch (InvalidSettingException e) {
-            mistakes.add(given.line(), String.valueOf(e.getMessage()));
+        String mistake = SettingValues.mistakeIn(name, given.value());
+        if (mistake != null) {
+            mistakes.add(given.line(), mistake);
         }
     }
 }
