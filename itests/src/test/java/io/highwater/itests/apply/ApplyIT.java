@@ -124,11 +124,10 @@ class ApplyIT {
         assertThat(run.exitCode()).isEqualTo(1);
         assertThat(run.err())
                 .contains(
-                        "has 10 mistakes",
+                        "has 9 mistakes",
                         ":5: unknown setting \"retention.m\"; did you mean retention.ms?",
                         ":6: segment.ms",
                         ":7: the cluster refuses wide",
-                        ":8: narrow would have a replication factor of 1, below its min.insync.replicas of 2",
                         ":9: old has 2 partitions",
                         "too few brokers for 4 replicas",
                         ":10: the cluster refuses o_k",
@@ -208,11 +207,7 @@ class ApplyIT {
         String wider = "topics: {t: {replication.factor: 3, settings: {min.insync.replicas: 2}}}";
 
         assertThat(apply("root", wider, "--no-wait").out()).contains("still moving", "Run this command again");
-        await().atMost(Duration.ofSeconds(60))
-                .until(() -> !admin.listPartitionReassignments()
-                        .reassignments()
-                        .get()
-                        .isEmpty());
+        awaitMoves(1);
         write(1);
         assertThat(export()).contains("replication.factor: 3", "settings: {}");
         assertThat(cluster.state("t", 0).inSyncReplicas()).hasSize(1);
@@ -227,6 +222,31 @@ class ApplyIT {
         assertThat(cluster.state("t", 0).assignedReplicas()).containsExactly(leader);
         assertThat(Clients.readAll(cluster.bootstrapServers(), "t", client("root")))
                 .hasSize(9);
+    }
+
+    @Test
+    void aTopicWithFewerReplicasThanItsMinimumIsCreatedAndTakesWritesWhileItGetsMore() throws Exception {
+        String file = "topics: {t: {partitions: 1, replication.factor: %d, settings: {min.insync.replicas: 2}}}";
+        succeed(file.formatted(1));
+        String before = export();
+        write(8);
+        throttle("1024");
+
+        assertThat(apply("root", "topics: {t: {replication.factor: 3}}", "--no-wait")
+                        .err())
+                .contains("t would refuse writes");
+        assertThat(apply("root", file.formatted(3), "--no-wait").out()).contains("Run this command again");
+        awaitMoves(1);
+        write(1);
+
+        succeed(before);
+        awaitMoves(0);
+        assertThat(export()).isEqualTo(before);
+
+        throttle("100000000");
+        succeed(file.formatted(3));
+        assertThat(export()).contains("replication.factor: 3", "min.insync.replicas: 2");
+        assertThat(apply("root", before).err()).contains("factor of 1, below its min.insync.replicas of 2");
     }
 
     @Test
@@ -246,6 +266,12 @@ class ApplyIT {
             assertThat(held.hits()).isPositive();
         }
         cluster.awaitSameMetadata();
+    }
+
+    private static void awaitMoves(int count) {
+        await().atMost(Duration.ofSeconds(60))
+                .until(() ->
+                        admin.listPartitionReassignments().reassignments().get().size() == count);
     }
 
     private static void write(int records) {

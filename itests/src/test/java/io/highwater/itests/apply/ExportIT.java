@@ -76,6 +76,7 @@ class ExportIT {
             "retention.ms", List.of("-1", "007", " 5 ", "+9223372036854775807"),
             "cleanup.policy", List.of("compact", "delete, compact", "compact,compact", ""),
             "min.cleanable.dirty.ratio", List.of(".50", "1", "1e-9"),
+            "min.insync.replicas", List.of("1", "2"),
             "preallocate", List.of("FALSE"),
             "compression.type", List.of("zstd ", "producer"));
 

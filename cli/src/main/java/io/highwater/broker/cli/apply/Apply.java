@@ -106,7 +106,7 @@ public final class Apply {
             Differences all = compare(mistakes);
             boolean isCurrent = new Validation(requests(true), reader.factors, mistakes, onlyOfChanges).check(all);
             if (isCurrent || Clock.SYSTEM.monotonicMs() >= endMs) {
-                checkFlags(all, onlyOfChanges);
+                checkHarm(all, onlyOfChanges);
                 mistakes.throwIfAny();
                 onlyOfChanges.lines().forEach(line -> err.println("Without --dry-run: " + line));
                 return all;
@@ -115,7 +115,14 @@ public final class Apply {
         }
     }
 
-    private void checkFlags(Differences all, Mistakes mistakes) {
+    private void checkHarm(Differences all, Mistakes mistakes) {
+        for (Differences.Count factor : all.stoppingWrites) {
+            mistakes.add(
+                    factor.topic().line(),
+                    factor.topic().name() + " would refuse writes during the copies, because it has fewer replicas than"
+                            + " its min.insync.replicas. Add its settings to the file as export shows them, or"
+                            + " \"settings: {}\" if it has none; then apply lowers that minimum until the copies end");
+        }
         for (Change change : all.settings) {
             if (change.loss() != null && !options.mayDropRecords()) {
                 mistakes.add(
@@ -139,6 +146,7 @@ public final class Apply {
         require(requests.alter(
                 all.settings.stream().filter(each -> !each.waitsForReplicas()).toList()));
         require(requests.addPartitions(all.partitions));
+        require(requests.alter(all.lowered));
         reader.factors.request(Validation.byId(all.factors));
 
         Set<String> moving = new TreeSet<>(all.underWay);

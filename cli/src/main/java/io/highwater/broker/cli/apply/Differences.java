@@ -46,6 +46,16 @@ final class Differences {
 
     final List<Topic> newTopics = new ArrayList<>();
     final List<Change> settings = new ArrayList<>();
+
+    /**
+     * While replicas are added, a partition needs as many in sync as its minimum asks for, even if it had fewer. So the
+     * minimum is lowered first, and one of {@link #settings} raises it after the copies.
+     */
+    final List<Change> lowered = new ArrayList<>();
+
+    /** New factors that need that, of topics without settings in the file: no later run would raise their minimum. */
+    final List<Count> stoppingWrites = new ArrayList<>();
+
     final List<Count> partitions = new ArrayList<>();
     final List<Count> factors = new ArrayList<>();
     final List<Acl> acls = new ArrayList<>();
@@ -72,6 +82,7 @@ final class Differences {
     int count() {
         return newTopics.size()
                 + settings.size()
+                + lowered.size()
                 + partitions.size()
                 + factors.size()
                 + acls.size()
@@ -83,17 +94,7 @@ final class Differences {
         return settings.stream().noneMatch(Change::waitsForReplicas);
     }
 
-    /** Notes the mistake if a topic would have fewer replicas than must be in sync. */
-    static void checkMinInSync(Topic topic, int factor, int minInSync, Mistakes mistakes) {
-        if (factor < minInSync) {
-            mistakes.add(
-                    topic.line(),
-                    topic.name() + " would have a replication factor of " + factor + ", below its "
-                            + MIN_IN_SYNC_REPLICAS_CONFIG + " of " + minInSync + "; change one of them in the file");
-        }
-    }
-
-    static int minInSync(@Nullable String text) {
+    private static int minInSync(@Nullable String text) {
         return SettingValues.parse(MIN_IN_SYNC_REPLICAS_CONFIG, text) instanceof Integer count ? count : 1;
     }
 
@@ -114,11 +115,37 @@ final class Differences {
             } else if (wanted != null && now.isChangingFactor()) {
                 underWay.add(topic.name());
             }
-            int minInSync = minInSync(compareSettings(topic, now).get(MIN_IN_SYNC_REPLICAS_CONFIG));
-            if (changesFactor || minInSync > minInSync(now.inForce().get(MIN_IN_SYNC_REPLICAS_CONFIG))) {
-                checkMinInSync(topic, factor, minInSync, mistakes);
+            int minInSync = minInSync(compareSettings(topic, now, factor).get(MIN_IN_SYNC_REPLICAS_CONFIG));
+            if (changesFactor && factor < Math.min(minInSync, now.fewestReplicas())) {
+                mistakes.add(
+                        topic.line(),
+                        topic.name() + " would have a replication factor of " + factor + ", below its "
+                                + MIN_IN_SYNC_REPLICAS_CONFIG + " of " + minInSync
+                                + "; change one of them in the file");
+            } else if (changesFactor
+                    && lacksReplicas(now, factor, minInSync)
+                    && lacksReplicas(now, factor, minInSync(now.inForce().get(MIN_IN_SYNC_REPLICAS_CONFIG)))) {
+                lowerMinInSync(topic, now, factor, minInSync);
             }
         }
+    }
+
+    /** Whether this minimum stops writes until the topic has this factor. The brokers cap it at the factor. */
+    private static boolean lacksReplicas(Contents.Topic now, int factor, int minInSync) {
+        return Math.min(minInSync, factor) > now.fewestReplicas();
+    }
+
+    private void lowerMinInSync(Topic topic, Contents.Topic now, int factor, int afterwards) {
+        SortedMap<String, String> own = now.settings();
+        if (topic.settings() == null || own == null) {
+            stoppingWrites.add(new Count(topic, now, factor));
+            return;
+        }
+        String name = MIN_IN_SYNC_REPLICAS_CONFIG;
+        String low = Integer.toString(now.fewestReplicas());
+        lowered.add(new Change(topic, name, own.get(name), low, low, null, false));
+        settings.removeIf(each -> each.waitsForReplicas() && each.topic().name().equals(topic.name()));
+        settings.add(new Change(topic, name, low, topic.values().get(name), Integer.toString(afterwards), null, true));
     }
 
     private void comparePartitions(Topic topic, Contents.Topic now) {
@@ -133,7 +160,7 @@ final class Differences {
     }
 
     /** Returns the values in force afterwards. */
-    private Map<String, String> compareSettings(Topic topic, Contents.Topic now) {
+    private Map<String, String> compareSettings(Topic topic, Contents.Topic now, int factor) {
         SortedMap<String, String> own = now.settings();
         if (topic.settings() != null && own == null) {
             mistakes.add(topic.line(), "the restore of " + topic.name() + " is not complete, and owns its settings");
@@ -154,11 +181,8 @@ final class Differences {
                 (same, old) -> wanted.getOrDefault(name, cluster.defaults().get(name))));
         RecordLoss loss = new RecordLoss(now.inForce(), after);
         for (String name : names) {
-            boolean waits = name.equals(MIN_IN_SYNC_REPLICAS_CONFIG)
-                    && minInSync(after.get(name))
-                            > Math.max(
-                                    now.fewestReplicas(),
-                                    minInSync(now.inForce().get(name)));
+            boolean waits =
+                    name.equals(MIN_IN_SYNC_REPLICAS_CONFIG) && lacksReplicas(now, factor, minInSync(after.get(name)));
             settings.add(
                     new Change(topic, name, own.get(name), wanted.get(name), after.get(name), loss.by(name), waits));
         }

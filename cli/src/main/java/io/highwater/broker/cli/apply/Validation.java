@@ -1,6 +1,5 @@
 package io.highwater.broker.cli.apply;
 
-import static org.apache.kafka.common.config.TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG;
 import static org.apache.kafka.common.internals.Topic.CLUSTER_METADATA_TOPIC_NAME;
 
 import io.highwater.broker.boot.Reason;
@@ -18,8 +17,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
-import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.clients.admin.CreateTopicsResult;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
@@ -47,8 +44,13 @@ final class Validation {
 
     /** Notes the mistakes. False if the controller already has a topic or partition that the differences add. */
     boolean check(Differences all) throws ExecutionException, InterruptedException {
-        requests.create(all.newTopics, this::checkAccepted).forEach(this::note);
+        requests.create(
+                        all.newTopics,
+                        (topic, result) -> newPartitions.put(
+                                topic.name(), result.numPartitions(topic.name()).get()))
+                .forEach(this::note);
         requests.alter(all.settings).forEach(this::note);
+        requests.alter(all.lowered).forEach(this::note);
         requests.addPartitions(all.partitions).forEach(this::note);
         requests.setQuotas(all.quotas).forEach(this::note);
         checkTotalPartitions(all);
@@ -68,20 +70,6 @@ final class Validation {
     static Map<Uuid, Integer> byId(List<Count> factors) {
         return factors.stream()
                 .collect(Collectors.toMap(each -> each.now().id(), Count::to, Math::max, LinkedHashMap::new));
-    }
-
-    /** The answer has the cluster's defaults. If they alone contradict each other, that is no mistake of the file. */
-    private void checkAccepted(Topic topic, CreateTopicsResult result) throws ExecutionException, InterruptedException {
-        String name = topic.name();
-        newPartitions.put(name, result.numPartitions(name).get());
-        if (topic.replicationFactor() != null || topic.values().containsKey(MIN_IN_SYNC_REPLICAS_CONFIG)) {
-            ConfigEntry minInSync = result.config(name).get().get(MIN_IN_SYNC_REPLICAS_CONFIG);
-            Differences.checkMinInSync(
-                    topic,
-                    result.replicationFactor(name).get(),
-                    Differences.minInSync(minInSync == null ? null : minInSync.value()),
-                    mistakes);
-        }
     }
 
     /**
