@@ -34,6 +34,7 @@ class SchemaRegistryTest {
     private final StandInRegistry server = new StandInRegistry();
     private final List<AutoCloseable> opened = new ArrayList<>(List.of(server));
     private final AtomicLong skippedMs = new AtomicLong();
+    private volatile long stepMs;
     private final Clock clock = new Clock() {
         @Override
         public long wallMs() {
@@ -42,7 +43,7 @@ class SchemaRegistryTest {
 
         @Override
         public long monotonicMs() {
-            return skippedMs.get();
+            return skippedMs.addAndGet(stepMs);
         }
     };
 
@@ -59,7 +60,7 @@ class SchemaRegistryTest {
         assertThat(value(decoder, 1)).isEqualTo("the schema registry has no schema id 1");
 
         server.register(1, "s", "AVRO", "'int'");
-        assertThat(value(decoder, 1)).contains("has no");
+        assertThat(value(decoder, 1)).contains("has no schema");
         skippedMs.addAndGet(SchemaRegistry.FAILURE_MS);
         assertThat(value(decoder, 1)).isEqualTo("0");
 
@@ -73,12 +74,12 @@ class SchemaRegistryTest {
     void aSlowSearchMissesNoResultThatItHasAskedFor() {
         SchemaRegistry registry = new SchemaRegistry(RegistrySettings.ofClient(Map.of(), server.url()), 1 << 20, clock);
         opened.add(registry);
-        assertThat(value(new RecordDecoder(registry, "t"), 1)).contains("has no");
+        assertThat(value(new RecordDecoder(registry, "t"), 1)).contains("has no schema");
         server.register(1, "s", "AVRO", "'int'");
         skippedMs.addAndGet(SchemaRegistry.SCHEMA_MS - 1);
-        assertThat(value(new RecordDecoder(registry, "t"), 2)).contains("has no");
+        assertThat(value(new RecordDecoder(registry, "t"), 2)).contains("has no schema");
 
-        assertThat(value(new RecordDecoder(registry, "t", skippedMs.get()), 1)).contains("has no");
+        assertThat(value(new RecordDecoder(registry, "t", skippedMs.get()), 1)).contains("has no schema");
         RecordDecoder later = new RecordDecoder(registry, "t", skippedMs.incrementAndGet());
         assertThat(value(later, 1)).isIn("0", "the schema registry has not answered yet");
         later.lookups().join();
@@ -157,11 +158,11 @@ class SchemaRegistryTest {
     @ParameterizedTest
     @CsvSource({"0, an answer of over 1.0 MiB", "1000, has not ended"})
     void anEndlessAnswerIsGivenUp(int msForEachPiece, String reason) {
+        stepMs = msForEachPiece;
         server.on(FIRST, exchange -> {
             exchange.sendResponseHeaders(200, 0);
             while (true) {
                 exchange.getResponseBody().write(new byte[4_096]);
-                skippedMs.addAndGet(msForEachPiece);
             }
         });
 
