@@ -84,6 +84,7 @@ record Sections(double length, double size) {
                 new ApplicationsSection(length, size).section(),
                 new LibrdkafkaSection(length, size).section(),
                 new BackupSection(length, size).section(),
+                new CommandsSection(length, size).section(),
                 new LightSections(length).threeNodes(),
                 new LightSections(length).oneNode());
     }

@@ -8,7 +8,7 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /** JSON records of about 300 bytes. As in real ones, the field names repeat, and ids, times and amounts do not. */
-final class Orders {
+public final class Orders {
     /** Far more than a batch holds, so that no codec meets a record twice. */
     private static final int DIFFERENT = 50_000;
 
@@ -21,7 +21,7 @@ final class Orders {
     private Orders() {}
 
     /** The producer chooses the partition by it. */
-    static byte[] key(long number) {
+    public static byte[] key(long number) {
         return Long.toString(number).getBytes(UTF_8);
     }
 
@@ -29,7 +29,7 @@ final class Orders {
         return Long.parseLong(new String(key, UTF_8));
     }
 
-    static byte[] value(long number) {
+    public static byte[] value(long number) {
         return VALUES.get((int) (number % DIFFERENT));
     }
 

@@ -33,8 +33,16 @@ public final class ProcFiles {
 
     /** All CPU time of a process so far, with that of its children that have ended. */
     public static double cpuSeconds(long pid) throws IOException {
+        return seconds(statAfterName(pid), 11, 12, 13, 14);
+    }
+
+    public static double cpuSecondsOfEndedChildren(long pid) throws IOException {
+        return seconds(statAfterName(pid), 13, 14);
+    }
+
+    private static String statAfterName(long pid) throws IOException {
         String stat = Files.readString(Path.of("/proc/" + pid + "/stat"));
-        return seconds(stat.substring(stat.lastIndexOf(')') + 2), 11, 12, 13, 14);
+        return stat.substring(stat.lastIndexOf(')') + 2);
     }
 
     /** CPU time that was not available to this process and its ended children. Only differences have a meaning. */

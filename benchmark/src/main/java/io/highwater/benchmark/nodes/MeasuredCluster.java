@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -166,15 +167,21 @@ public final class MeasuredCluster implements AutoCloseable {
     /** Closes the clients and deletes the topics. Waits until the files are gone, so that no turn pays for it. */
     public void clear() throws Exception {
         clients.closeAll();
-        if (topics.isEmpty()) {
-            return;
+        if (!topics.isEmpty()) {
+            deleteTopics(List.copyOf(topics));
         }
-        clients.admin().deleteTopics(topics).all().get();
-        topics.clear();
+    }
+
+    /** Waits until their files are gone. */
+    public void deleteTopics(List<String> names) throws Exception {
+        clients.admin().deleteTopics(names).all().get();
+        Set<String> deleted = Set.copyOf(names);
+        topics.removeAll(deleted);
         for (MeasuredNode node : nodes) {
             Poll.until("deleted topics to leave " + node.data(), () -> {
                 try (Stream<Path> files = Files.list(node.data())) {
-                    return files.noneMatch(file -> file.getFileName().toString().startsWith(TOPIC_PREFIX));
+                    return files.map(file -> file.getFileName().toString().replaceFirst("-\\d+(\\..*)?$", ""))
+                            .noneMatch(deleted::contains);
                 }
             });
         }
