@@ -13,6 +13,7 @@ final class RedriveCommand extends TransferCommand {
             text("--topic NAME", "only the letters for records of this topic; can be repeated");
     private final Option<Boolean> useCopies =
             flag("--use-copies", "if retention has deleted an original, send the key and value that its letter has");
+    private final Option<Boolean> again = flag("--again", "also send the originals that an earlier run has sent");
     private final Option<Boolean> force = flag(
             "--force",
             "also send a record that replaces a newer value in a compacted topic, or that is newer than its letter");
@@ -33,6 +34,7 @@ final class RedriveCommand extends TransferCommand {
                 Set.copyOf(topics.values()),
                 times(),
                 useCopies.isGiven(),
+                again.isGiven(),
                 force.isGiven());
         return new Redrive(access, request).run(dryRun.isGiven());
     }

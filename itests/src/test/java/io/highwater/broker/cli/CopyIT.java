@@ -139,6 +139,24 @@ class CopyIT {
     }
 
     @Test
+    void aTargetThatWasEmptiedDoesNotCountAsCopied() throws Exception {
+        topics.cluster.createTopic(source, 1);
+        write("a");
+        topics.run(0, copy);
+        topics.deleteBefore(target, 1);
+
+        assertThat(topics.run(1, copy)).contains("were deleted there", "--again");
+        assertThat(topics.run(0, copy + " --force")).contains("were deleted there", "Copied 0");
+        topics.run(0, copy + " --again");
+        assertThat(topics.values(target)).containsExactly("a");
+
+        // If the source has deleted them too, as by the same retention, nothing is missing.
+        topics.deleteBefore(source, 1);
+        topics.deleteBefore(target, 2);
+        topics.run(0, copy);
+    }
+
+    @Test
     void retentionThatOvertakesTheCopyShowsInTheExitCode() throws Exception {
         topics.cluster.createTopic(source, 1);
         write("a");

@@ -66,6 +66,8 @@ class RedriveIT {
                 .isEqualTo(Stream.concat(originals.stream(), originals.stream())
                         .sorted(Comparator.comparing(line -> line.charAt(0)))
                         .toList());
+        assertThat(topics.run(0, redrive + " --again")).contains("Sent 31 records");
+        assertThat(topics.run(0, redrive)).contains("Sent 0 records");
     }
 
     @Test

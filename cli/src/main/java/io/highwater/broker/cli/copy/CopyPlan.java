@@ -15,9 +15,15 @@ import org.jspecify.annotations.Nullable;
  * @param earlier the position that it goes on from
  * @param first for each of the bounds
  * @param ends the same, exclusive
+ * @param skipsEarlier whether the range has offsets that only the earlier run is to have written
  */
 record CopyPlan(
-        List<LogBounds> bounds, @Nullable CopyPosition earlier, TimeRange times, List<Long> first, List<Long> ends) {
+        List<LogBounds> bounds,
+        @Nullable CopyPosition earlier,
+        TimeRange times,
+        List<Long> first,
+        List<Long> ends,
+        boolean skipsEarlier) {
     private static final String AGAIN = "--again copies the whole range once more";
 
     /** @param atTime the first offset with the range's first time or a later one, or else -1; empty without such a time */
@@ -31,6 +37,7 @@ record CopyPlan(
         boolean resumes = earlier != null && !earlier.isFinished();
         List<Long> first = new ArrayList<>();
         List<Long> ends = new ArrayList<>();
+        boolean skipsEarlier = false;
         for (LogBounds log : bounds) {
             int index = first.size();
             long asked = firstAsked(request, log, atTime.getOrDefault(log.partition(), log.start()));
@@ -41,6 +48,7 @@ record CopyPlan(
                     throw new IOException(log.partition().topicPartition() + " has lost records: it ends at "
                             + log.highWatermark() + ", but an earlier run has read it up to " + read + ". " + AGAIN);
                 }
+                skipsEarlier |= asked < read;
                 // A beginning such as "1 hour ago" may have passed the position. Retention that has is reported.
                 asked = resumes || asked == log.start() ? next : Math.max(next, asked);
             }
@@ -48,7 +56,12 @@ record CopyPlan(
             ends.add(Math.max(asked, Math.min(request.endOffset(), log.stable())));
         }
         return new CopyPlan(
-                bounds, earlier, earlier != null && resumes ? earlier.times() : request.times(), first, ends);
+                bounds,
+                earlier,
+                earlier != null && resumes ? earlier.times() : request.times(),
+                first,
+                ends,
+                skipsEarlier);
     }
 
     /** A finished copy has passed over the records after its last time, so one with a later time cannot go on from it. */

@@ -23,12 +23,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.record.TimestampType;
 
@@ -44,20 +46,25 @@ final class CopyTarget {
             MAX_MESSAGE_BYTES_CONFIG,
             MESSAGE_TIMESTAMP_AFTER_MAX_MS_CONFIG);
 
+    private final Leaders writers;
     private final ClusterAccess from;
     private final ClusterAccess to;
     private final CopyRequest request;
     private final CopyPlan plan;
     private final Config sourceSettings;
+    private final boolean knowsSource;
     private final BackupConsole console;
 
-    CopyTarget(ClusterAccess from, ClusterAccess to, CopyRequest request, CopyPlan plan)
+    CopyTarget(Leaders readers, Leaders writers, CopyRequest request, CopyPlan plan)
             throws IOException, InterruptedException {
-        this.from = from;
-        this.to = to;
+        this.writers = writers;
+        this.from = readers.cluster;
+        this.to = writers.cluster;
         this.request = request;
         this.plan = plan;
-        this.sourceSettings = from.settings(request.source());
+        Optional<Config> known = readers.settings(request.source());
+        this.sourceSettings = known.orElse(TargetRules.ASSUMED);
+        this.knowsSource = known.isPresent();
         this.console = to.retries().console();
     }
 
@@ -74,29 +81,40 @@ final class CopyTarget {
             throw new IOException(name + " had " + earlier.targetPartitions() + " partitions when the earlier records"
                     + " were copied, so their keys would be split. Copy into a new topic");
         }
-        Config settings = to.settings(name);
+        Optional<Config> known = writers.settings(name);
+        Config settings = known.orElse(TargetRules.ASSUMED);
         TargetRules rules = TargetRules.of(settings);
         TimestampRule timestamps = rules.timestamps();
         if (!timestamps.isReplaced() && beginsOlderThan(timestamps.maxAgeMs())) {
             throw new IOException(name + " refuses timestamps that are older than "
                     + Phrases.duration(timestamps.maxAgeMs()) + ": raise its message.timestamp.before.max.ms");
         }
-        boolean hasOthers = earlier == null
-                && to.bounds(ClusterAccess.partitionsOf(target)).stream()
-                        .anyMatch(log -> log.highWatermark() > log.start());
+        List<LogBounds> logs = to.bounds(ClusterAccess.partitionsOf(target));
+        checkEarlierRecords(logs);
+        boolean hasOthers = earlier == null && !logs.stream().allMatch(LogBounds::isEmpty);
         List<String> losses = new ArrayList<>();
         if (timestamps.isReplaced()) {
             losses.add("replace the timestamps, because its message.timestamp.type is LogAppendTime");
         } else if (beginsOlderThan(timestamps.retentionMs())) {
             losses.add("delete the oldest records at once, because its retention.ms is " + timestamps.retentionMs());
         }
-        if (isSmaller(settings, RETENTION_BYTES_CONFIG)) {
+        if (knowsSource && isSmaller(settings, RETENTION_BYTES_CONFIG)) {
             losses.add("keep fewer bytes than " + source.name() + ", because of its retention.bytes");
         }
         if (rules.isCompacted() && !TargetRules.of(sourceSettings).isCompacted()) {
             losses.add("keep only the last record of each key, and refuse those without one, because it is compacted");
         } else if (rules.isCompacted() && hasOthers) {
             losses.add("replace its own values of the same keys, also newer ones, because it is compacted");
+        }
+        if (known.isEmpty()) {
+            String doubt = "this login lacks DescribeConfigs on " + name;
+            if (hasOthers && !request.isForced()) {
+                throw new IOException(
+                        doubt
+                                + ", which has records that compaction might replace with the copied ones. Add that right, or --force");
+            }
+            console.note("Nothing has checked that " + name + " keeps the records and their timestamps, because "
+                    + doubt + ".");
         }
         if (!losses.isEmpty() && !request.isForced()) {
             throw new IOException(name + " would " + String.join("; and ", losses) + ". Change that, or add --force");
@@ -108,8 +126,30 @@ final class CopyTarget {
         return rules;
     }
 
+    /** A position outlives the records that it stands for. */
+    private void checkEarlierRecords(List<LogBounds> logs) throws IOException {
+        Integer only = request.repartitions() ? null : request.partition();
+        List<LogBounds> written = only == null ? logs : List.of(logs.get(only));
+        if (plan.skipsEarlier()
+                && written.stream().allMatch(LogBounds::isEmpty)
+                && written.stream().anyMatch(log -> log.start() > 0)) {
+            String fact = "records that an earlier run has copied to " + request.target() + " were deleted there";
+            if (!request.isForced()) {
+                throw new IOException(
+                        "the " + fact + ". --again copies the whole range once more, and --force only the rest");
+            }
+            console.note("The " + fact + ".");
+        }
+    }
+
     TargetRules create(TopicDescription source, boolean isDryRun) throws IOException, InterruptedException {
         TargetTopic topic = to.topic(request.target());
+        topic.checkRights("create", List.of(AclOperation.DESCRIBE_CONFIGS), writers.brokers);
+        if (!knowsSource) {
+            console.note(
+                    topic.name() + " gets settings that keep all records, because this login lacks DescribeConfigs on "
+                            + source.name() + ".");
+        }
         int partitions = source.partitions().size();
         // A partition that is being moved has more.
         int wanted = source.partitions().stream()

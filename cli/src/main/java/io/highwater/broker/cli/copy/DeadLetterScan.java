@@ -82,7 +82,7 @@ final class DeadLetterScan {
         }
         DeadLetter letter = read.assuming(
                 find(read.original().topic()).map(TopicDescription::topicId).orElse(Uuid.ZERO_UUID));
-        if (sent.contains(letter.original())) {
+        if (sent.contains(letter.original()) && !request.isAgain()) {
             report.sentBefore++;
             return;
         }

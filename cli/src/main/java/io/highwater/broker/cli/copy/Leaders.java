@@ -9,11 +9,14 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /** Finds the leaders of partitions, and finds them again after a failure. For one thread. */
@@ -61,6 +64,15 @@ final class Leaders implements AutoCloseable {
             byLeader.computeIfAbsent(leader, unused -> new ArrayList<>()).add(each);
         }
         return byLeader;
+    }
+
+    /** Empty if this login may not read them. It asks for the right first, because {@code why} reports each refusal. */
+    Optional<Config> settings(String topic) throws IOException, InterruptedException {
+        return cluster.topic(topic)
+                        .missingRights(List.of(AclOperation.DESCRIBE_CONFIGS), brokers)
+                        .isEmpty()
+                ? Optional.of(cluster.settings(topic))
+                : Optional.empty();
     }
 
     private TopicDescription describe(String name) throws ExecutionException, InterruptedException {

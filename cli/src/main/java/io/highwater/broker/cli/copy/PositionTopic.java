@@ -19,6 +19,7 @@ import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.utils.Utils;
@@ -43,27 +44,47 @@ final class PositionTopic {
     private final Leaders leaders;
     private final StepWriter writer;
     private final String job;
+    private final boolean isAllowed;
     private @Nullable TopicIdPartition partition;
 
     /** All entries before this offset are known. */
     private long end;
 
-    /** @param job begins the keys of the job's entries, and those of no other job */
-    PositionTopic(Leaders leaders, String job) {
+    /**
+     * @param job begins the keys of the job's entries, and those of no other job
+     * @param isAllowed if not, it has no entries and keeps none
+     */
+    PositionTopic(Leaders leaders, String job, boolean isAllowed) {
+        this.isAllowed = isAllowed;
         this.leaders = leaders;
         this.writer = new StepWriter(leaders);
         this.job = job + " #";
     }
 
-    /** Fails if this login could not keep a position. */
-    static void checkRights(Leaders leaders) throws IOException, InterruptedException {
-        List<AclOperation> needed = List.of(AclOperation.READ, AclOperation.WRITE, AclOperation.DESCRIBE_CONFIGS);
-        leaders.cluster.topic(NAME).checkRights("keep the position in the topic", needed, leaders.brokers);
+    /** Why this login cannot keep a position; empty if it can. */
+    static Optional<String> refusal(Leaders leaders) throws IOException, InterruptedException {
+        TargetTopic topic = leaders.cluster.topic(NAME);
+        List<String> missing = topic.missingRights(
+                List.of(AclOperation.READ, AclOperation.WRITE, AclOperation.DESCRIBE_CONFIGS), leaders.brokers);
+        if (missing.isEmpty() && topic.find().isEmpty()) {
+            try {
+                var unused = leaders.cluster.possibleReplicas(NAME, 1, MAX_REPLICAS);
+            } catch (IOException e) {
+                if (!(e.getCause() instanceof AuthorizationException)) {
+                    throw e;
+                }
+                missing = List.of("Create");
+            }
+        }
+        return missing.isEmpty()
+                ? Optional.empty()
+                : Optional.of("this login lacks " + Phrases.list(missing) + " on " + NAME);
     }
 
     /** The entries by their names. Creates nothing. */
     Map<String, Map<String, List<Long>>> read() throws IOException, InterruptedException {
-        Optional<TopicDescription> found = leaders.cluster.topic(NAME).find();
+        Optional<TopicDescription> found =
+                isAllowed ? leaders.cluster.topic(NAME).find() : Optional.empty();
         if (found.isEmpty()) {
             return Map.of();
         }
@@ -78,6 +99,9 @@ final class PositionTopic {
 
     /** After {@link #read}. An empty entry is deleted. Fails if another run has written an entry of the job since. */
     void put(String name, Map<String, List<Long>> entry) throws IOException, InterruptedException {
+        if (!isAllowed) {
+            return;
+        }
         TopicIdPartition target = partition == null ? create() : partition;
         partition = target;
         StringBuilder text = new StringBuilder();

@@ -7,9 +7,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.acl.AclOperation;
 
 /** One run of {@code highwater redrive}. */
 public final class Redrive {
@@ -27,11 +29,19 @@ public final class Redrive {
 
     /** Returns the exit code. */
     public int run(boolean isDryRun) throws IOException, InterruptedException {
-        TopicDescription topic = cluster.existing(request.topic());
         try (Leaders leaders = new Leaders(cluster)) {
-            PositionTopic.checkRights(leaders);
+            cluster.topic(request.topic()).checkRights("read", List.of(AclOperation.READ), leaders.brokers);
+            TopicDescription topic = cluster.existing(request.topic());
+            Optional<String> refusal = PositionTopic.refusal(leaders);
+            if (refusal.isPresent() && !request.isAgain()) {
+                throw new IOException(
+                        refusal.get()
+                                + ", which says what earlier runs have sent. --again sends the originals of all chosen letters anyway");
+            }
+            refusal.ifPresent(
+                    cause -> console.note("A later run will send these records again, because " + cause + "."));
             BatchReader reader = new BatchReader(leaders);
-            SentOriginals sent = new SentOriginals(leaders, topic);
+            SentOriginals sent = new SentOriginals(leaders, topic, refusal.isEmpty());
             DeadLetterScan scan = new DeadLetterScan(cluster, request, sent, report);
             NavigableMap<Place, DeadLetter> letters = scan.read(reader, topic);
             RedriveSteps steps = new RedriveSteps(leaders, sent, report, request.isForced(), isDryRun);

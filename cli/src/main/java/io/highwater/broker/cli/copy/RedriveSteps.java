@@ -10,8 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.record.internal.CompressionType;
@@ -56,7 +58,13 @@ final class RedriveSteps {
             leaders.cluster
                     .topic(topic)
                     .checkRights("redrive into", List.of(AclOperation.READ, AclOperation.WRITE), leaders.brokers);
-            rules.put(topic, TargetRules.of(leaders.cluster.settings(topic)));
+            Optional<Config> settings = leaders.settings(topic);
+            if (settings.isEmpty() && !isForced) {
+                throw new IOException(
+                        "this login lacks DescribeConfigs on " + topic
+                                + ", where compaction might replace newer values with the originals. Add that right, or --force");
+            }
+            rules.put(topic, TargetRules.of(settings.orElse(TargetRules.ASSUMED)));
         }
     }
 

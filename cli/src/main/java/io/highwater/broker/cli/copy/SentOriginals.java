@@ -30,8 +30,9 @@ final class SentOriginals {
     /** A step of which any part may be written. */
     record Interrupted(String name, Intent intent, List<Place> originals) {}
 
-    SentOriginals(Leaders leaders, TopicDescription deadLetterTopic) throws IOException, InterruptedException {
-        positions = new PositionTopic(leaders, "redrive " + deadLetterTopic.topicId());
+    SentOriginals(Leaders leaders, TopicDescription deadLetterTopic, boolean isAllowed)
+            throws IOException, InterruptedException {
+        positions = new PositionTopic(leaders, "redrive " + deadLetterTopic.topicId(), isAllowed);
         positions.read().forEach((name, entry) -> {
             List<Place> originals = new ArrayList<>();
             entry.forEach((field, offsets) -> {

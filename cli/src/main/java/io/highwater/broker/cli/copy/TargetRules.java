@@ -2,7 +2,9 @@ package io.highwater.broker.cli.copy;
 
 import io.highwater.broker.cli.records.TimestampRule;
 import io.highwater.broker.cli.restore.BatchSizes;
+import java.util.List;
 import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.record.internal.CompressionType;
 
@@ -12,6 +14,15 @@ import org.apache.kafka.common.record.internal.CompressionType;
  * @param compression the value of {@code compression.type}
  */
 record TargetRules(int maxBatchBytes, String compression, boolean isCompacted, TimestampRule timestamps) {
+    /** The settings of a topic that keeps all that it gets, for a login that may not read the real ones. */
+    static final Config ASSUMED = new Config(List.of(
+            new ConfigEntry(TopicConfig.CLEANUP_POLICY_CONFIG, TopicConfig.CLEANUP_POLICY_DELETE),
+            new ConfigEntry(TopicConfig.RETENTION_MS_CONFIG, "-1"),
+            new ConfigEntry(TopicConfig.RETENTION_BYTES_CONFIG, "-1"),
+            new ConfigEntry(TopicConfig.MAX_MESSAGE_BYTES_CONFIG, "1048588"),
+            new ConfigEntry(TopicConfig.COMPRESSION_TYPE_CONFIG, "producer"),
+            new ConfigEntry(TopicConfig.MESSAGE_TIMESTAMP_TYPE_CONFIG, "CreateTime")));
+
     /** Consumers fetch so much of a partition at once. */
     private static final int FULL_BATCH_BYTES = 1 << 20;
 

@@ -6,6 +6,7 @@ import io.highwater.coordination.history.Phrases;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -46,45 +47,51 @@ public final class TopicCopy {
 
     /** Returns the exit code. */
     public int run(boolean isDryRun) throws IOException, InterruptedException {
-        TopicDescription source = from.existing(request.source());
-        TopicDescription target = to.topic(request.target()).find().orElse(null);
-        if (target != null
-                && target.topicId().equals(source.topicId())
-                && from.id().equals(to.id())) {
-            throw new IOException(source.name() + " would be copied onto itself: name another topic or cluster");
-        }
         try (Leaders readers = new Leaders(from);
                 Leaders writers = new Leaders(to)) {
+            from.topic(request.source()).checkRights("copy from", List.of(AclOperation.READ), readers.brokers);
             to.topic(request.target()).checkRights("copy into", List.of(AclOperation.WRITE), writers.brokers);
-            PositionTopic.checkRights(writers);
-            PositionTopic positions = target == null ? null : positionsOf(writers, source, target);
+            TopicDescription source = from.existing(request.source());
+            TopicDescription target = to.topic(request.target()).find().orElse(null);
+            if (target != null
+                    && target.topicId().equals(source.topicId())
+                    && from.id().equals(to.id())) {
+                throw new IOException(source.name() + " would be copied onto itself: name another topic or cluster");
+            }
+            Optional<String> refusal = PositionTopic.refusal(writers);
+            refusal.ifPresent(cause -> console.note(
+                    "Another run of this command will start over and copy all again, because " + cause + "."));
+            PositionTopic positions = target == null ? null : positionsOf(writers, source, target, refusal.isEmpty());
             var stored = positions == null ? null : positions.read().get(ENTRY);
             CopyPlan plan = plan(source, stored == null || request.isAgain() ? null : CopyPosition.of(stored));
-            CopyTarget checks = new CopyTarget(from, to, request, plan);
+            CopyTarget checks = new CopyTarget(readers, writers, request, plan);
             TargetRules rules = target == null ? checks.create(source, isDryRun) : checks.check(source, target);
             if (isDryRun) {
-                print("Would copy up to " + plan.offsets() + " records from " + source.name() + " to "
+                print("Would copy up to " + plan.offsets() + " records from " + request.source() + " to "
                         + request.target() + ".");
                 return 0;
             }
             if (target == null || positions == null) {
                 target = to.topic(request.target()).await(source.partitions().size());
-                positions = positionsOf(writers, source, target);
+                positions = positionsOf(writers, source, target, refusal.isEmpty());
                 var unused = positions.read();
             }
             List<TopicIdPartition> targets = ClusterAccess.partitionsOf(target);
             CopySteps steps = new CopySteps(new BatchReader(readers), plan, targets, rules, request.repartitions());
             copy(plan, steps, new StepWriter(writers), positions, targets.size());
         }
-        print("Copied " + records + " records (" + Phrases.size(bytes) + ") from " + source.name() + " to "
+        print("Copied " + records + " records (" + Phrases.size(bytes) + ") from " + request.source() + " to "
                 + request.target() + "."
                 + (deleted == 0 ? "" : " " + deleted + " offsets were deleted before they could be copied."));
         return deleted == 0 ? 0 : INCOMPLETE;
     }
 
-    private PositionTopic positionsOf(Leaders leaders, TopicDescription source, TopicDescription target) {
+    private PositionTopic positionsOf(
+            Leaders leaders, TopicDescription source, TopicDescription target, boolean isAllowed) {
         return new PositionTopic(
-                leaders, "copy " + from.id() + " " + source.topicId() + " " + target.topicId() + request.choice());
+                leaders,
+                "copy " + from.id() + " " + source.topicId() + " " + target.topicId() + request.choice(),
+                isAllowed);
     }
 
     private CopyPlan plan(TopicDescription source, @Nullable CopyPosition stored)

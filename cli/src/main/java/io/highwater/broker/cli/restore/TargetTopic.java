@@ -31,6 +31,7 @@ import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.requests.MetadataResponse;
 import org.apache.kafka.common.utils.internals.SecurityUtils;
@@ -122,6 +123,16 @@ public record TargetTopic(String name, Admin admin, ClusterRetries retries) {
     /** Fails if a broker says that the login lacks one of these rights. The topic need not exist. The job follows "cannot". */
     public void checkRights(String job, List<AclOperation> needed, BrokerConnections brokers)
             throws IOException, InterruptedException {
+        List<String> missing = missingRights(needed, brokers);
+        if (!missing.isEmpty()) {
+            throw new IOException(
+                    "cannot " + job + " " + name + ": this login lacks " + Phrases.list(missing) + " on it");
+        }
+    }
+
+    /** The names of those rights that a broker says the login lacks. */
+    public List<String> missingRights(List<AclOperation> needed, BrokerConnections brokers)
+            throws IOException, InterruptedException {
         MetadataRequestData request = new MetadataRequestData()
                 .setTopics(List.of(new MetadataRequestData.MetadataRequestTopic().setName(name)))
                 .setAllowAutoTopicCreation(false)
@@ -133,16 +144,16 @@ public record TargetTopic(String name, Admin admin, ClusterRetries retries) {
             }
             Node any = all.get(ThreadLocalRandom.current().nextInt(all.size()));
             var response = (MetadataResponseData) brokers.sendOnce(any, new MetadataRequest.Builder(request));
-            return response.topics().iterator().next().topicAuthorizedOperations();
+            var topic = response.topics().iterator().next();
+            return topic.errorCode() == Errors.TOPIC_AUTHORIZATION_FAILED.code()
+                    ? 0
+                    : topic.topicAuthorizedOperations();
         });
-        List<String> missing = needed.stream()
-                .filter(right -> (rights & (1 << right.code())) == 0)
+        return needed.stream()
+                .filter(right ->
+                        rights != MetadataResponse.AUTHORIZED_OPERATIONS_OMITTED && (rights & (1 << right.code())) == 0)
                 .map(SecurityUtils::operationName)
                 .toList();
-        if (rights != MetadataResponse.AUTHORIZED_OPERATIONS_OMITTED && !missing.isEmpty()) {
-            throw new IOException(
-                    "cannot " + job + " " + name + ": this login lacks " + Phrases.list(missing) + " on it");
-        }
     }
 
     /** Sets these values, and deletes the settings in {@code replaced} that get none. */
