@@ -2,6 +2,7 @@ package io.highwater.broker.cli;
 
 import io.highwater.broker.backup.store.BackupStore;
 import io.highwater.broker.cli.client.ClusterConnection;
+import io.highwater.broker.cli.copy.InternalTopics;
 import io.highwater.broker.cli.restore.TopicRestore;
 import io.highwater.broker.cli.restore.TopicRestoreRequest;
 import io.highwater.broker.time.TimeReader;
@@ -44,7 +45,7 @@ final class TopicRestoreCommand extends StoreCommand {
         for (String topic : names) {
             refuseIf(!Topic.isValid(topic), topic + " is no valid name of a topic");
             refuseIf(
-                    Topic.isInternal(topic) || topic.equals("__remote_log_metadata"),
+                    InternalTopics.contains(topic),
                     topic + " is internal, and cannot be restored into a running cluster");
         }
     }

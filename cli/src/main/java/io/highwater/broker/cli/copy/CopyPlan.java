@@ -91,8 +91,12 @@ record CopyPlan(
 
     /** Each holds at most one record. */
     long offsets() {
-        return IntStream.range(0, first.size())
-                .mapToLong(index -> ends.get(index) - first.get(index))
+        return offsetsFrom(first);
+    }
+
+    long offsetsFrom(List<Long> next) {
+        return IntStream.range(0, next.size())
+                .mapToLong(index -> Math.max(0, ends.get(index) - next.get(index)))
                 .sum();
     }
 

@@ -12,7 +12,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.IsolationLevel;
@@ -147,7 +146,7 @@ public final class TopicCopy {
             Future<CopySteps.Read> ahead = reading.submit(() -> steps.read(plan.first(), firstLimits, isExact));
             while (ahead != null) {
                 CopySteps.Read read = ahead.get();
-                ahead = remaining(read.ends(), plan) == 0
+                ahead = plan.offsetsFrom(read.ends()) == 0
                         ? null
                         : reading.submit(() -> steps.read(read.ends(), plan.ends(), false));
                 read.deleted().forEach(console::note);
@@ -165,7 +164,7 @@ public final class TopicCopy {
                 bytes += read.step().sizeBytes();
                 deleted += read.deletedOffsets();
                 console.progress(records + " records (" + Phrases.size(bytes) + ") copied, up to "
-                        + remaining(next, plan) + " to go");
+                        + plan.offsetsFrom(next) + " to go");
             }
             positions.put(ENTRY, new CopyPosition(plan.times(), targetCount, next, List.of(), null, 0).asEntry());
         } catch (ExecutionException e) {
@@ -178,12 +177,6 @@ public final class TopicCopy {
             // The thread uses connections that are closed next.
             var unused = reading.awaitTermination(from.connection().timeoutMs(), TimeUnit.MILLISECONDS);
         }
-    }
-
-    private static long remaining(List<Long> next, CopyPlan plan) {
-        return IntStream.range(0, next.size())
-                .mapToLong(index -> Math.max(0, plan.ends().get(index) - next.get(index)))
-                .sum();
     }
 
     private void print(String line) {
