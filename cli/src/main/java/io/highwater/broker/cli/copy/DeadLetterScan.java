@@ -55,7 +55,7 @@ final class DeadLetterScan {
             }
             reader.forEach(partition, log.start(), log.stable(), IsolationLevel.READ_COMMITTED, (record, producer) -> {
                 onRecord(DeadLetter.of(partition, record));
-                console.progress(letters.size() + " dead letters found");
+                console.progress("Reading " + topic.name() + "; letters so far: " + letters.size());
             });
         }
         return letters;
