@@ -85,9 +85,11 @@ final class ClusterReset {
     /** An open transaction would hold back the next test's readers. */
     private boolean isAsDeclared(NewTopic topic) {
         String name = topic.name();
+        Map<String, String> settings = Objects.requireNonNullElse(topic.configs(), Map.of());
         return cluster.partitionCount(name) == topic.numPartitions()
-                && ClusterInspection.ownSettings(cluster.brokers(), name)
-                        .equals(Objects.requireNonNullElse(topic.configs(), Map.of()))
+                && ClusterInspection.ownSettings(cluster.brokers(), name).equals(settings)
+                // An attempt to empty a compacted topic would log an error for each partition.
+                && settings.getOrDefault("cleanup.policy", "delete").contains("delete")
                 && IntStream.range(0, topic.numPartitions()).allMatch(partition -> {
                     PartitionState state = cluster.state(name, partition);
                     ReplicaState leader = state.replica(state.leader());
