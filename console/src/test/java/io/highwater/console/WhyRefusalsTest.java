@@ -83,6 +83,17 @@ class WhyRefusalsTest {
     }
 
     @Test
+    void aCopyThatAsksForItsRightsIsNoTrouble() {
+        var sender = new RefusalReport.Sender("10.0.0.1", "SSL", "highwater-copy", "User:bob");
+        var subject = new RefusalReport.Subject("__highwater_positions", "", "", "");
+        var refusal = new RefusalReport("TOPIC_AUTHORIZATION_FAILED", "Metadata", sender, subject, "", 3, 9_000, 0, 0);
+
+        WhyReport report = cluster(why(new NodeFacts.RefusedClients(List.of(refusal), List.of())));
+
+        assertThat(report.severity()).isEqualTo("ok");
+    }
+
+    @Test
     void aMissingTopicHasAnAnswerOnlyIfAClientMayHaveMeantIt() {
         Inquiry why = why(refused("UNKNOWN_TOPIC_OR_PARTITION", "Metadata", "missing", 1, 0));
 

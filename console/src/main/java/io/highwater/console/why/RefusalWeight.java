@@ -95,6 +95,8 @@ enum RefusalWeight {
         String api = refusal.api();
         return api.contains("Describe")
                 || api.contains("Telemetry")
+                // That is how copy and redrive ask for their rights, and they do without some.
+                || (api.equals("Metadata") && refusal.sender().clientId().equals("highwater-copy"))
                 || (api.startsWith("List") && !api.equals("ListOffsets"));
     }
 
