@@ -8,7 +8,6 @@ import io.highwater.benchmark.commands.DecodeLoad;
 import io.highwater.benchmark.commands.OrderFormat;
 import io.highwater.benchmark.load.MeasuredLoad;
 import io.highwater.benchmark.measure.Alternation;
-import io.highwater.benchmark.report.FigureRow;
 import java.util.List;
 import java.util.Locale;
 
@@ -42,27 +41,28 @@ record CommandsSection(double length, double size) {
     private Scenario decode(String name, OrderFormat format, int records) {
         return scenario(
                 name,
-                format.title() + ", " + FigureRow.number(scaled(records)) + " records",
+                format.title() + ", " + counted(records, "records"),
                 cluster -> new DecodeLoad(cluster, format, scaled(records)));
     }
 
     private Scenario copy(String name, int records, int partitions) {
         return scenario(
                 name,
-                FigureRow.number(scaled(records)) + " records in "
-                        + (partitions == 1 ? "one partition" : partitions + " partitions"),
+                counted(records, "records") + " in " + (partitions == 1 ? "one partition" : partitions + " partitions"),
                 cluster -> new CopyLoad(cluster, scaled(records), partitions));
     }
 
     private Scenario apply(String name, int topics, boolean createsWithTools) {
         return scenario(
-                name,
-                String.format(Locale.ROOT, "%,d topics", scaled(topics)),
-                cluster -> new ApplyLoad(cluster, scaled(topics), createsWithTools));
+                name, counted(topics, "topics"), cluster -> new ApplyLoad(cluster, scaled(topics), createsWithTools));
     }
 
     private Scenario scenario(String name, String title, OnCluster<MeasuredLoad> load) {
         return new Scenario(name, title, new Alternation(1, 0, (int) Math.ceil(2 * length), 0), load);
+    }
+
+    private String counted(int count, String things) {
+        return String.format(Locale.ROOT, "%,d %s", scaled(count), things);
     }
 
     private int scaled(int count) {
