@@ -1,9 +1,9 @@
 package io.highwater.broker.cli;
 
 import io.highwater.broker.cli.client.ClusterConnection;
+import io.highwater.broker.cli.client.InternalTopics;
 import io.highwater.broker.cli.copy.ClusterAccess;
 import io.highwater.broker.cli.copy.CopyRequest;
-import io.highwater.broker.cli.copy.InternalTopics;
 import io.highwater.broker.cli.copy.TopicCopy;
 import java.io.IOException;
 import java.nio.file.Path;

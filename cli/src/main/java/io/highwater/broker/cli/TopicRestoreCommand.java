@@ -2,7 +2,7 @@ package io.highwater.broker.cli;
 
 import io.highwater.broker.backup.store.BackupStore;
 import io.highwater.broker.cli.client.ClusterConnection;
-import io.highwater.broker.cli.copy.InternalTopics;
+import io.highwater.broker.cli.client.InternalTopics;
 import io.highwater.broker.cli.restore.TopicRestore;
 import io.highwater.broker.cli.restore.TopicRestoreRequest;
 import io.highwater.broker.time.TimeReader;

@@ -2,7 +2,7 @@ package io.highwater.broker.cli.apply;
 
 import io.highwater.broker.cli.apply.ClusterFile.Setting;
 import io.highwater.broker.cli.apply.YamlNodes.Field;
-import io.highwater.broker.cli.copy.InternalTopics;
+import io.highwater.broker.cli.client.InternalTopics;
 import io.highwater.coordination.history.Phrases;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -2,7 +2,7 @@ package io.highwater.broker.cli.apply;
 
 import io.highwater.broker.boot.StartRefusedException;
 import io.highwater.broker.cli.client.ClusterConnection;
-import io.highwater.broker.cli.copy.InternalTopics;
+import io.highwater.broker.cli.client.InternalTopics;
 import io.highwater.coordination.history.Phrases;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package io.highwater.broker.cli.copy;
 
+import io.highwater.broker.cli.client.InternalTopics;
 import io.highwater.broker.cli.records.Origin;
 import java.util.List;
 import java.util.Objects;

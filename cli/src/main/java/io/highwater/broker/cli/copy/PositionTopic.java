@@ -2,6 +2,7 @@ package io.highwater.broker.cli.copy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.highwater.broker.cli.client.InternalTopics;
 import io.highwater.broker.cli.records.TimestampRule;
 import io.highwater.broker.cli.restore.TargetTopic;
 import io.highwater.broker.time.Clock;
@@ -31,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * read them. For one thread.
  */
 final class PositionTopic {
-    static final String NAME = "__highwater_positions";
+    static final String NAME = InternalTopics.POSITIONS;
 
     private static final int MAX_REPLICAS = 3;
 
