@@ -1,6 +1,8 @@
 package io.highwater.console.schema;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.BufferUnderflowException;
@@ -21,14 +23,31 @@ import org.apache.kafka.common.utils.internals.ByteUtils;
 
 /** Writes Avro as JSON while it reads. It makes no objects of the schema's types, so no schema can name a class. */
 final class AvroFormat implements PayloadFormat {
+    /** Debezium's type for a decimal column without a fixed scale. */
+    private static final String VARIABLE_DECIMAL = "io.debezium.data.VariableScaleDecimal";
+
     private final Schema root;
 
     /** @param references each after those that it needs */
-    AvroFormat(String text, Iterable<String> references) {
+    AvroFormat(String text, Iterable<String> references) throws IOException {
         // The registry has accepted it, and the reader of a record needs no defaults.
         Schema.Parser parser = new Schema.Parser(NameValidator.NO_VALIDATION).setValidateDefaults(false);
-        references.forEach(parser::parse);
-        root = parser.parse(text);
+        for (String each : references) {
+            parser.parse(withShortNames(each));
+        }
+        root = parser.parse(withShortNames(text));
+    }
+
+    private static String withShortNames(String text) throws IOException {
+        try (JsonParser json = JsonOutput.FACTORY.createParser(text).enable(JsonParser.Feature.ALLOW_COMMENTS)) {
+            for (JsonToken token = json.nextToken(); token != null; token = json.nextToken()) {
+                if (token == JsonToken.VALUE_STRING
+                        && ("name".equals(json.currentName()) || "namespace".equals(json.currentName()))) {
+                    PayloadFormat.checkName(json.getTextLength());
+                }
+            }
+        }
+        return text;
     }
 
     @Override
@@ -43,14 +62,7 @@ final class AvroFormat implements PayloadFormat {
     private static void write(Schema schema, ByteBuffer in, JsonOutput out) throws IOException {
         JsonGenerator json = out.json;
         switch (schema.getType()) {
-            case RECORD -> {
-                json.writeStartObject();
-                for (Schema.Field field : schema.getFields()) {
-                    json.writeFieldName(field.name());
-                    write(field.schema(), in, out);
-                }
-                json.writeEndObject();
-            }
+            case RECORD -> writeRecord(schema, in, out);
             case ARRAY -> {
                 json.writeStartArray();
                 writeItems(schema.getElementType(), false, in, out);
@@ -73,6 +85,20 @@ final class AvroFormat implements PayloadFormat {
             case BOOLEAN -> json.writeBoolean(Objects.checkIndex(in.get(), 2) == 1);
             case NULL -> json.writeNull();
         }
+    }
+
+    private static void writeRecord(Schema schema, ByteBuffer in, JsonOutput out) throws IOException {
+        if (schema.getFullName().equals(VARIABLE_DECIMAL)) {
+            int scale = ByteUtils.readVarint(in);
+            out.writeDecimal(bytes(in), scale);
+            return;
+        }
+        out.json.writeStartObject();
+        for (Schema.Field field : schema.getFields()) {
+            out.json.writeFieldName(field.name());
+            write(field.schema(), in, out);
+        }
+        out.json.writeEndObject();
     }
 
     /** Each item writes something, so the limit of the output ends any count. */

@@ -16,6 +16,8 @@ import java.util.stream.Stream;
 import org.apache.kafka.shaded.com.google.protobuf.AnyProto;
 import org.apache.kafka.shaded.com.google.protobuf.ApiProto;
 import org.apache.kafka.shaded.com.google.protobuf.DescriptorProtos;
+import org.apache.kafka.shaded.com.google.protobuf.DescriptorProtos.DescriptorProto;
+import org.apache.kafka.shaded.com.google.protobuf.DescriptorProtos.EnumDescriptorProto;
 import org.apache.kafka.shaded.com.google.protobuf.DescriptorProtos.FileDescriptorProto;
 import org.apache.kafka.shaded.com.google.protobuf.Descriptors.Descriptor;
 import org.apache.kafka.shaded.com.google.protobuf.Descriptors.DescriptorValidationException;
@@ -85,6 +87,7 @@ final class ProtoFiles {
         FileDescriptorProto given = BASE64.matcher(text).matches()
                 ? FileDescriptorProto.parseFrom(Base64.getDecoder().decode(text))
                 : ProtoParser.parse(text);
+        checkNames(given.getPackage().length(), given.getMessageTypeList(), given.getEnumTypeList());
         FileDescriptorProto.Builder file = given.toBuilder()
                 .setName(name)
                 .clearDependency()
@@ -109,6 +112,17 @@ final class ProtoFiles {
             return FileDescriptor.buildFrom(file.build(), imports.toArray(FileDescriptor[]::new));
         } catch (DescriptorValidationException e) {
             throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    private static void checkNames(int scopeChars, List<DescriptorProto> types, List<EnumDescriptorProto> enums)
+            throws IOException {
+        PayloadFormat.checkName(scopeChars);
+        for (EnumDescriptorProto type : enums) {
+            PayloadFormat.checkName(scopeChars + 1 + type.getName().length());
+        }
+        for (DescriptorProto type : types) {
+            checkNames(scopeChars + 1 + type.getName().length(), type.getNestedTypeList(), type.getEnumTypeList());
         }
     }
 

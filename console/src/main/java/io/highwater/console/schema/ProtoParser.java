@@ -1,10 +1,8 @@
 package io.highwater.console.schema;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 import java.util.regex.Pattern;
 import org.apache.kafka.shaded.com.google.protobuf.DescriptorProtos.DescriptorProto;
 import org.apache.kafka.shaded.com.google.protobuf.DescriptorProtos.EnumDescriptorProto;
@@ -16,9 +14,10 @@ import org.apache.kafka.shaded.com.google.protobuf.DescriptorProtos.FileDescript
  * protobuf-java resolves its names.
  */
 final class ProtoParser {
+    /** Ends the name of a map's message, which the text does not spell out. */
+    static final String IMPLIED = "_MapEntry";
+
     private static final int MAX_NESTING = 50;
-    private static final Set<String> SKIPPED =
-            Set.of(";", "option", "reserved", "extensions", "extend", "service", "edition");
     private static final Pattern SCALAR =
             Pattern.compile("double|float|[us]?int(32|64)|s?fixed(32|64)|bool|string|bytes");
 
@@ -49,7 +48,7 @@ final class ProtoParser {
                 file.addDependency(tokens.string());
             } else if (tokens.takeIf("enum")) {
                 file.addEnumType(enumType());
-            } else if (!skips()) {
+            } else if (!skips("option", "extend", "service", "edition")) {
                 tokens.expect("message");
                 file.addMessageType(message(tokens.take()));
             }
@@ -62,7 +61,6 @@ final class ProtoParser {
             throw new IOException("its messages have over " + MAX_NESTING + " levels");
         }
         DescriptorProto.Builder message = DescriptorProto.newBuilder().setName(name);
-        List<DescriptorProto> implied = new ArrayList<>();
         tokens.expect("{");
         while (!tokens.takeIf("}")) {
             if (tokens.takeIf("message")) {
@@ -73,8 +71,8 @@ final class ProtoParser {
                 int index = addOneof(message, tokens.take());
                 tokens.expect("{");
                 while (!tokens.takeIf("}")) {
-                    if (!skips()) {
-                        message.addField(field(implied).setOneofIndex(index));
+                    if (!skips("option")) {
+                        message.addField(field(message).setOneofIndex(index));
                     }
                 }
             } else if (tokens.takeIf("option")) {
@@ -83,14 +81,13 @@ final class ProtoParser {
                 }
                 tokens.skipStatement();
             } else if (tokens.takeIf("optional")) { // like the only field of a oneof, it can be absent
-                message.addField(field(implied).setOneofIndex(addOneof(message, "_" + message.getFieldCount())));
-            } else if (!skips()) {
-                message.addField(field(implied));
+                message.addField(field(message).setOneofIndex(addOneof(message, "_" + message.getFieldCount())));
+            } else if (!skips("reserved", "extensions", "extend")) {
+                message.addField(field(message));
             }
         }
         nesting--;
-        // The indexes in a record count only the messages that the text spells out.
-        return message.addAllNestedType(implied).build();
+        return message.build();
     }
 
     private static int addOneof(DescriptorProto.Builder message, String name) {
@@ -98,8 +95,8 @@ final class ProtoParser {
         return message.getOneofDeclCount() - 1;
     }
 
-    /** @param implied gets the message of a map or a group */
-    private FieldDescriptorProto.Builder field(List<DescriptorProto> implied) throws IOException {
+    /** @param parent gets the message of a map or a group */
+    private FieldDescriptorProto.Builder field(DescriptorProto.Builder parent) throws IOException {
         boolean isRepeated = !tokens.takeIf("required") && tokens.takeIf("repeated");
         String type = tokens.name();
         DescriptorProto.Builder entry = null;
@@ -114,12 +111,12 @@ final class ProtoParser {
         int number = tokens.number();
         tokens.skipOptions();
         if (entry != null) {
-            type = name + "_MapEntry";
-            implied.add(entry.setName(type).build());
+            type = name + IMPLIED;
+            parent.addNestedType(entry.setName(type));
         } else if (type.equals("group") && tokens.peek().equals("{")) {
             type = name;
             name = name.toLowerCase(Locale.ROOT);
-            implied.add(message(type));
+            parent.addNestedType(message(type));
         }
         FieldDescriptorProto.Builder field = field(type, name, number);
         return isRepeated || entry != null ? field.setLabel(FieldDescriptorProto.Label.LABEL_REPEATED) : field;
@@ -137,9 +134,7 @@ final class ProtoParser {
         EnumDescriptorProto.Builder type = EnumDescriptorProto.newBuilder().setName(tokens.take());
         tokens.expect("{");
         while (!tokens.takeIf("}")) {
-            if (Set.of(";", "option", "reserved").contains(tokens.peek())) {
-                tokens.skipStatement();
-            } else {
+            if (!skips("option", "reserved")) {
                 String name = tokens.take();
                 tokens.expect("=");
                 type.addValueBuilder().setName(name).setNumber(tokens.number());
@@ -149,8 +144,9 @@ final class ProtoParser {
         return type.build();
     }
 
-    private boolean skips() throws IOException {
-        boolean isSkipped = SKIPPED.contains(tokens.peek());
+    /** Skips an empty statement, or one that begins with such a word. In other places, these words can name types. */
+    private boolean skips(String... words) throws IOException {
+        boolean isSkipped = tokens.peek().equals(";") || List.of(words).contains(tokens.peek());
         if (isSkipped) {
             tokens.skipStatement();
         }

@@ -26,25 +26,48 @@ final class ProtobufFormat implements PayloadFormat {
 
     @Override
     public void write(ByteBuffer frame, ByteBuffer payload, JsonOutput out) throws IOException {
-        Descriptor type = indexed(frame);
+        Descriptor type = indexed(frame, out);
         byte[] bytes = Utils.toArray(payload);
         payload.position(payload.limit());
         writeMessage(type, List.of(new Value(0, 0, bytes, 0, bytes.length)), out, 0);
     }
 
     /** Reads the path to the message among those of the file. An empty one means the first. */
-    private Descriptor indexed(ByteBuffer frame) throws UndecodableException {
+    private Descriptor indexed(ByteBuffer frame, JsonOutput out) throws UndecodableException {
         int count = ByteUtils.readVarint(frame);
         List<Descriptor> choices = files.main.getMessageTypes();
         for (int level = 1; ; level++) {
             int index = count == 0 ? 0 : ByteUtils.readVarint(frame);
             if (count < 0 || index < 0 || index >= choices.size()) {
                 throw new UndecodableException("its indexes name no message");
-            } else if (level >= count) {
-                return choices.get(index);
             }
-            choices = choices.get(index).getNestedTypes();
+            out.spend(index); // for the search among the choices
+            Descriptor chosen = chosen(choices, index);
+            if (level >= count) {
+                return chosen;
+            }
+            choices = chosen.getNestedTypes();
         }
+    }
+
+    /** Java's serializer counts the messages that the text spells out. The others also count those of maps. */
+    private static Descriptor chosen(List<Descriptor> choices, int index) throws UndecodableException {
+        Descriptor ofOthers = choices.get(index);
+        int left = index;
+        for (Descriptor ofJava : choices) {
+            if (!isImplied(ofJava) && left-- == 0) {
+                if (!isImplied(ofOthers) && !ofJava.equals(ofOthers)) {
+                    throw new UndecodableException(
+                            "its indexes can name two messages, because only some serializers count maps");
+                }
+                return ofJava;
+            }
+        }
+        return ofOthers;
+    }
+
+    private static boolean isImplied(Descriptor type) {
+        return type.getName().endsWith(ProtoParser.IMPLIED);
     }
 
     private void writeMessage(Descriptor type, List<Value> pieces, JsonOutput out, int depth) throws IOException {

@@ -30,6 +30,9 @@ class RecordDecoderTest {
                 google.protobuf.Any any = 4; google.protobuf.Duration d = 5; confluent.type.Decimal x = 6; Order in = 7; }
             message Java { repeated E m = 1; message E { option map_entry = true; string key = 1; uint64 value = 2; } }""";
 
+    private static final String NESTED =
+            "message A { map<int32, A> m = 1; message B { optional int32 b = 1; } message C { optional int32 c = 1; } }";
+
     private final StandInRegistry server = new StandInRegistry();
     private final SchemaRegistry registry =
             new SchemaRegistry(new RegistrySettings("", Map.of("url", server.url())), 2 << 20, Clock.SYSTEM);
@@ -54,6 +57,7 @@ class RecordDecoderTest {
             AVRO | {'type':'long','logicalType':'local-timestamp-millis'} | 00 | "1970-01-01T00:00:00"
             AVRO | {'type':'int','logicalType':'time-millis'} | 01 | -1
             AVRO | {'type':'fixed','name':'D','size':12,'logicalType':'duration'} | 01000000 02000000 03000000 | "P1M2DT0.003S"
+            AVRO | {'type':'record','name':'io.debezium.data.VariableScaleDecimal','fields':[{'name':'scale','type':'int'},{'name':'value','type':'bytes'}]} | 04 04 04e2 | 12.50
             AVRO | 'double' | 000000000000f87f | "NaN"
             AVRO | 'long' | 80 | it ends too early
             AVRO | 'long' | 02 02 | it has bytes after its end
@@ -64,6 +68,11 @@ class RecordDecoderTest {
             JSON | {} | 7b0a2261223a312e31307d0a | {"a":1.10}
             JSON | {} | 7b7d 7b7d | it has bytes after its end
             JSON | {} | 5b | its bytes are not valid
+            JSON | {} | 225c75643833646122 | "\\uD83Da"
+            PROTOBUF | message A { service s = 1; oneof o { reserved r = 2; } } message service {} message reserved {} | 00 0a00 1200 | {"s":{},"r":{}}
+            PROTOBUF | NESTED | 040000 0801 | {"b":1}
+            PROTOBUF | NESTED | 040002 0801 | its indexes can name two messages, because only some serializers count maps
+            PROTOBUF | NESTED | 040004 0801 | {"c":1}
             PROTOBUF | ORDER | 00 | {"m":{}}
             PROTOBUF | ORDER | 040000 0801 0a020204 0803 | {"n":[-1,1,2,-2]}
             PROTOBUF | ORDER | 00 0a050a01611001 0a030a0161 | {"m":{"a":0}}
@@ -76,7 +85,7 @@ class RecordDecoderTest {
             PROTOBUF | ORDER | 00 0affffffff07 | its bytes are not valid
             """)
     void aValueBecomesOneLineOfJsonOrHasAReason(String type, String schema, String hex, String expected) {
-        server.register(1, "t-value", type, schema.replace("ORDER", ORDER));
+        server.register(1, "t-value", type, schema.replace("ORDER", ORDER).replace("NESTED", NESTED));
 
         assertThat(value(framed(1, hex))).isIn(expected, "by schema id 1, " + expected);
     }
@@ -112,6 +121,21 @@ class RecordDecoderTest {
         assertThat(value(framed(2, "00" + "3a00".repeat(500_000)))).contains("too large as JSON");
         assertThat(value(framed(3, "00"))).contains("over 20 levels");
         assertThat(value(framed(4, "00"))).contains("over 50 levels");
+    }
+
+    /** The libraries copy such a name into each name below it, so that a small schema could fill any heap. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            AVRO | {'type':'fixed','name':'F','namespace':'LONG.LONG','size':1}
+            AVRO | ['null',{'type':'fixed','name':'LONG.LONG.F','size':1}]
+            PROTOBUF | package LONG.LONG; message A {}
+            PROTOBUF | package LONG; message A { message LONG {} }
+            PROTOBUF | message LONG { enum LONG { A = 0; } }
+            """)
+    void aSchemaWithAVeryLongNameIsRefused(String type, String schema) {
+        server.register(1, "t-value", type, schema.replace("LONG", "n".repeat(150)));
+
+        assertThat(value(framed(1, "00"))).endsWith("it has a name of over 250 characters");
     }
 
     @Test
