@@ -11,6 +11,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.RawValue;
 import io.highwater.console.schema.Decoded;
 import java.io.IOException;
+import java.nio.CharBuffer;
 import java.util.HexFormat;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The field {@code decoded} of a line of JSON, which is only for reading. Its checksum lets {@code produce} notice an edit
  * that it would not obey. A tool such as jq may change the spacing, the order of fields and the spelling of numbers.
+ * Before version 1.7, jq also rounds each number to a double.
  */
 final class DecodedField {
     static final String NAME = "decoded";
@@ -26,11 +28,20 @@ final class DecodedField {
     private static final int MAX_BYTES = 1 << 20;
 
     private static final int MAX_TOKENS = 200_000;
+
+    /** jq 1.6 reads no more than 128 levels of objects. */
+    private static final int MAX_DEPTH = 100;
+
+    /** A number with more digits was not rounded to a double. */
+    private static final int DOUBLE_DIGITS = 17;
+
     private static final String CHECKSUM = "checksum";
     private static final ObjectMapper MAPPER = new ObjectMapper(JsonFactory.builder()
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-            .streamReadConstraints(
-                    StreamReadConstraints.builder().maxTokenCount(MAX_TOKENS).build())
+            .streamReadConstraints(StreamReadConstraints.builder()
+                    .maxTokenCount(MAX_TOKENS)
+                    .maxNestingDepth(MAX_DEPTH)
+                    .build())
             .build());
 
     private DecodedField() {}
@@ -53,7 +64,7 @@ final class DecodedField {
             return;
         }
         if (!(field instanceof ObjectNode parts
-                && field.path(CHECKSUM).asText().equals(checksum(parts.without(CHECKSUM))))) {
+                && field.path(CHECKSUM).asText().startsWith(checksum(parts.without(CHECKSUM))))) {
             throw new IOException("the field \"decoded\" was changed, but produce cannot encode it;"
                     + " remove that field to send \"key\" and \"value\" as they are");
         }
@@ -65,16 +76,22 @@ final class DecodedField {
             return;
         }
         byte[] json = part.json();
-        String error = json == null ? part.failure() : "it is too large for a line of --json, or repeats a name";
+        String error = json == null
+                ? part.failure()
+                : "it is too large or deep for --json, repeats a name, or has half a character";
         try {
             if (json != null && json.length <= MAX_BYTES) {
-                asRead.set(name, MAPPER.readTree(json));
+                JsonNode tree = MAPPER.readTree(json);
                 String text = new String(json, UTF_8); // a tree would round decimals
+                if (text.contains("\\uD")) { // jq stops at half of a surrogate pair
+                    var unused = UTF_8.newEncoder().encode(CharBuffer.wrap(tree.toString()));
+                }
+                asRead.set(name, tree);
                 written.putRawValue(name, new RawValue(inAscii ? ascii(text) : text));
                 return;
             }
         } catch (IOException e) {
-            // Then produce could not read the line either.
+            // Then produce or jq could not read the line either.
         }
         written.put(name + "Error", error);
         asRead.put(name + "Error", error);
@@ -90,8 +107,21 @@ final class DecodedField {
         return escaped.toString();
     }
 
+    /** Its second half covers the digits that a double loses, and is absent if there are none. */
     private static String checksum(JsonNode parts) {
-        return HexFormat.of().toHexDigits(hash(parts));
+        long exact = hashOfLongNumbers(parts);
+        return HexFormat.of().toHexDigits(hash(parts))
+                + (exact == 0 ? "" : HexFormat.of().toHexDigits(exact));
+    }
+
+    private static long hashOfLongNumbers(JsonNode node) {
+        boolean isLong = node.isIntegralNumber()
+                && node.decimalValue().stripTrailingZeros().precision() > DOUBLE_DIGITS;
+        long hash = isLong ? hash(node.asText()) : 0;
+        for (JsonNode item : node) {
+            hash += hashOfLongNumbers(item);
+        }
+        return hash;
     }
 
     private static long hash(JsonNode node) {
@@ -104,8 +134,9 @@ final class DecodedField {
             for (JsonNode item : node) {
                 hash = mix(hash, hash(item));
             }
-        } else if (node.isNumber() && Double.isFinite(node.doubleValue())) {
-            hash = mix(hash, hash(node.decimalValue().stripTrailingZeros().toString()));
+        } else if (node.isNumber()) {
+            double finite = Math.max(-Double.MAX_VALUE, Math.min(node.doubleValue(), Double.MAX_VALUE));
+            hash = mix(hash, finite == 0 ? 0 : Double.doubleToLongBits(finite)); // -0 reads as 0
         } else {
             hash = mix(hash, hash(node.asText()));
         }
