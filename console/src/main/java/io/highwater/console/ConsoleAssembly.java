@@ -96,6 +96,14 @@ public final class ConsoleAssembly implements ConsolePlugin {
                 stepMode);
     }
 
+    @Override
+    public void check(BrokerConfig config) {
+        SchemaRegistry registry = schemaRegistry(config);
+        if (registry != null) {
+            registry.close();
+        }
+    }
+
     /** Null unless the node's own settings name one. */
     private static @Nullable SchemaRegistry schemaRegistry(BrokerConfig config) {
         String prefix = BrokerConfig.SCHEMA_REGISTRY_OPTIONS;

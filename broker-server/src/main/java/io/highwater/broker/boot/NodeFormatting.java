@@ -32,6 +32,7 @@ public final class NodeFormatting {
                 OfflineDirectories.of(Node.settings(config), true).usable();
         try {
             if (!NodeFormat.isFormatted(settings)) {
+                StatusAssembly.consolePlugin().ifPresent(console -> console.check(config));
                 DirectoryRights.require(settings.allDirectories());
                 var unused = NodeFormat.formatForStart(
                         settings, config.getString(Broker.CLUSTER_ID), voters, otherControllers(config));

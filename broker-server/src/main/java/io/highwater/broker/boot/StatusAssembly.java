@@ -59,6 +59,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -147,10 +148,12 @@ final class StatusAssembly {
     }
 
     private static Console console(ConsoleContext context) {
+        return consolePlugin().map(plugin -> plugin.create(context)).orElse(Console.NONE);
+    }
+
+    static Optional<ConsolePlugin> consolePlugin() {
         return ServiceLoader.load(ConsolePlugin.class, StatusAssembly.class.getClassLoader())
-                .findFirst()
-                .map(plugin -> plugin.create(context))
-                .orElse(Console.NONE);
+                .findFirst();
     }
 
     private void onNewCertificates(Runnable renew) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.highwater.broker.boot.Broker;
 import io.highwater.broker.boot.NewLeaders;
+import io.highwater.broker.boot.NodeFormatting;
 import io.highwater.broker.boot.StartChecks;
 import io.highwater.broker.boot.StartRefusedException;
 import io.highwater.broker.boot.StopRequest;
@@ -66,6 +67,18 @@ class DoctorTest {
         assertThat(directory).isEmptyDirectory();
         assertThat(findings).singleElement().asString().contains(cause);
         assertStartSays(config, findings.get(0));
+    }
+
+    @Test
+    void aWrongSettingOfTheSchemaRegistryIsFoundAndFormatsNothing() throws IOException {
+        BrokerConfig config = config("highwater.schema.registry.url=registry:8081");
+
+        assertThat(StartChecks.report(config, true, null).problems())
+                .singleElement()
+                .asString()
+                .contains("highwater.schema.registry.url must be");
+        assertThatThrownBy(() -> NodeFormatting.format(config, null)).hasMessageContaining("registry.url must be");
+        assertThat(directory).isEmptyDirectory();
     }
 
     @Test
