@@ -86,13 +86,15 @@ export class RecordRow {
    * @param {HTMLElement} list
    * @param {Shown} record
    */
-  #fill(list, { key, value, headers, headerCount, transaction, partition, offset }) {
+  #fill(list, { key, value, decodedValue, headers, headerCount, transaction, partition, offset }) {
     const headerLines = headers.map((each, index) => h('div', { 'data-of': 'header' },
       h('code', {}, this.#inLine(each.key), ': '), this.#whole(each.value, `header-${index}`)));
     const entries = [
       ['Key', this.#whole(key, 'key')],
       ['Headers', headerCount > 0 && [...headerLines, headerCount > headers.length ? count(headerCount - headers.length, 'more header') : '']],
       ['Transaction', transaction && this.#outcome],
+      ['Schema', value?.binary && value.note.startsWith('schema id') && !decodedValue
+        && 'To read and search such values as JSON, set highwater.schema.registry.url on the brokers.'],
       ['Value', [this.#whole(value, 'value'), h('p', { class: 'actions' }, value && this.#saveButton(value, 'value'),
         h('a', { href: recordsAddress(this.#search.topic, { from: 'offset', at: `${offset}`, partitions: `${partition}`, topicId: this.#search.bounds?.topicId ?? '' }) }, 'Read on from here'), this.#said)].flat()],
     ];

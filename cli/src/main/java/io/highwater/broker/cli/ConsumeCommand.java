@@ -96,7 +96,7 @@ final class ConsumeCommand extends RecordsCommand {
                 at,
                 last.value(),
                 from.value(),
-                until.or(Instant.MAX),
+                until.value(),
                 group.value(),
                 follow.isGiven(),
                 count.or(Long.MAX_VALUE));

@@ -90,6 +90,15 @@ public final class RecordDecoder {
         }
     }
 
+    /** Whether a registry is likely to decode this value, which is not a long. */
+    public static boolean seemsToHaveSchema(@Nullable ByteBuffer value, @Nullable ByteBuffer header) {
+        SchemaId id = value == null ? null : SchemaId.read((header == null ? value : header).slice(), header != null);
+        return value != null
+                && id != null
+                && id.number() < MAX_LIKELY_ID
+                && (header != null || value.remaining() != Long.BYTES);
+    }
+
     /** Of a key or value that can be decoded. */
     public int maxPartBytes() {
         return registry.maxBytes;

@@ -302,6 +302,20 @@ class ProduceConsumeIT {
         assertThat(consume("")).isEqualTo("a\tb\n\\u001b[2J\n\n");
     }
 
+    @Test
+    void aTerminalIsToldOnceOfTheRegistryButNotForALong() {
+        String line = "{\"value\":{\"base64\":\"%s\"}}\n";
+        assertThat(run("produce TOPIC --json", line.repeat(3).formatted("AAAAAAFhYmM=", "AAAAAAFh", "AAAAAAFi"))
+                        .exitCode())
+                .isZero();
+
+        assertThat(run("consume TOPIC", "").err()).doesNotContain("--schema-registry");
+        terminals = "12";
+        assertThat(run("consume TOPIC", "").err())
+                .containsOnlyOnce("--schema-registry URL")
+                .contains("offset 1 of " + topic + "-0 seems to have a schema");
+    }
+
     @ParameterizedTest
     @Tag("portable")
     @CsvSource({
@@ -783,7 +797,7 @@ class ProduceConsumeIT {
 
     @Test
     @Tag("portable")
-    void bothEndsOfATimeRangeCountForEachRecordButAGroupSkipsNone() {
+    void withUntilBothTimesCountForEachRecordButAGroupSkipsNone() {
         run(
                 "produce TOPIC --json",
                 IntStream.of(1, 3, 9, 2, 5, 6, 4)
@@ -791,7 +805,7 @@ class ProduceConsumeIT {
                         .collect(Collectors.joining()));
 
         assertThat(consume(" --from 1700000000003 --until 1700000000005")).isEqualTo("3\n5\n4\n");
-        assertThat(consume(" --from 1700000000005")).isEqualTo("9\n5\n6\n");
+        assertThat(consume(" --from 1700000000005")).isEqualTo("9\n2\n5\n6\n4\n");
         assertThat(consume(" --until 1700000000003 --offset 1 --count 2")).isEqualTo("3\n2\n");
         assertThat(consume(" --group TOPIC --until 1700000000005")).isEqualTo("1\n3\n");
         assertThat(consume(" --group TOPIC --until end")).isEqualTo("9\n2\n5\n6\n4\n");

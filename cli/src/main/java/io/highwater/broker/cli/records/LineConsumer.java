@@ -43,6 +43,7 @@ public final class LineConsumer {
     private long printed;
     private long bytes;
     private boolean hasNotedLoss;
+    private boolean mayAdviseRegistry;
     private volatile boolean isInterrupted;
 
     public LineConsumer(
@@ -51,6 +52,8 @@ public final class LineConsumer {
         this.topic = topic;
         this.format = format;
         this.range = range;
+        // Lines of JSON that leave the terminal are a copy, which needs no decoding.
+        mayAdviseRegistry = decoder == null && (format.isJson() ? shell.printsToTerminal() : shell.notesToTerminal());
         this.shell = shell;
         this.out = shell.printsToTerminal()
                 ? shell.out()
@@ -182,6 +185,11 @@ public final class LineConsumer {
                         + ", the first record after --until");
                 cursor.endAt(partition, record.offset());
                 return new OffsetAndMetadata(record.offset(), record.leaderEpoch(), "");
+            }
+            if (mayAdviseRegistry && LineDecoder.seemsToHaveSchema(record)) {
+                mayAdviseRegistry = false;
+                shell.note("offset " + record.offset() + " of " + partition
+                        + " seems to have a schema; --schema-registry URL decodes it");
             }
             var decoded = decoder == null ? LineDecoder.Parts.NONE : decoder.decode(record, format.hasKeys());
             ConsumerRecord<byte[], byte[]> shown = format.isJson() ? record : decoded.replaceIn(record);

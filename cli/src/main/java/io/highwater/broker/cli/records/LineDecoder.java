@@ -76,6 +76,11 @@ public final class LineDecoder implements AutoCloseable {
         }
     }
 
+    static boolean seemsToHaveSchema(ConsumerRecord<byte[], byte[]> record) {
+        return RecordDecoder.seemsToHaveSchema(
+                Utils.wrapNullable(record.value()), header(record, RecordDecoder.VALUE_HEADER));
+    }
+
     Parts decode(ConsumerRecord<byte[], byte[]> record, boolean withKey) {
         ByteBuffer key = Utils.wrapNullable(record.key());
         ByteBuffer value = Utils.wrapNullable(record.value());

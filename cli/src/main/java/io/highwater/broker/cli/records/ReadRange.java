@@ -13,13 +13,13 @@ import org.jspecify.annotations.Nullable;
  * @param offset counts back from the end of each partition if it is negative
  * @param last the number of records before the end of the topic
  * @param time {@link Instant#MIN} for the start, {@link Instant#MAX} for the end
- * @param until the latest timestamp, inclusive; {@link Instant#MAX} for any
+ * @param until the latest timestamp, inclusive
  */
 public record ReadRange(
         @Nullable Long offset,
         @Nullable Integer last,
         @Nullable Instant time,
-        Instant until,
+        @Nullable Instant until,
         @Nullable String group,
         boolean follows,
         long maxRecords) {
@@ -28,13 +28,14 @@ public record ReadRange(
     }
 
     /**
-     * Whether a record that was read is wanted. Timestamps are in any order, so each counts, as in the live view's search.
-     * A group leaves out no record behind its first offset, because it would commit it.
+     * Whether a record that was read is wanted. With {@code until}, both times count for each record, as in the live
+     * view's search. Without it, {@code time} only chooses the first offset. So it does for a group, which would commit
+     * a record that it leaves out.
      */
     boolean covers(long timestampMs) {
         Instant stamp = Instant.ofEpochMilli(timestampMs);
-        boolean isEarly = group == null && time != null && !time.equals(Instant.MAX) && stamp.isBefore(time);
-        return !isEarly && !stamp.isAfter(until);
+        boolean isEarly = group == null && time != null && stamp.isBefore(time);
+        return until == null || (!isEarly && !stamp.isAfter(until));
     }
 
     /** The first offset to read in each of these partitions, apart from those of a group or of the last records. */

@@ -230,6 +230,17 @@ class RecordsPageIT {
     }
 
     @Test
+    void aValueWithASchemaNamesTheSettingThatDecodesIt(HighwaterTestCluster cluster, Browser browser) throws Exception {
+        cluster.createTopic("avro", 1);
+        write(cluster, "avro", null, "\0\0\0\0\1a");
+        try (LiveViewPage live = LiveViewPage.open(browser, cluster.broker(1))) {
+            live.go("#/topics/avro/records");
+            live.page().locator(".record summary").click();
+            assertThat(live.page().locator(".record dl")).containsText("highwater.schema.registry.url");
+        }
+    }
+
+    @Test
     void textRunsInItsOwnDirectionAndTurnsNoOtherAround(HighwaterTestCluster cluster, Browser browser)
             throws Exception {
         cluster.createTopic("scripts", 1);
