@@ -29,21 +29,24 @@ final class AvroFormat implements PayloadFormat {
     private final Schema root;
 
     /** @param references each after those that it needs */
-    AvroFormat(String text, Iterable<String> references) throws IOException {
+    AvroFormat(String text, Iterable<String> references, SchemaSize size) throws IOException {
         // The registry has accepted it, and the reader of a record needs no defaults.
         Schema.Parser parser = new Schema.Parser(NameValidator.NO_VALIDATION).setValidateDefaults(false);
         for (String each : references) {
-            parser.parse(withShortNames(each));
+            parser.parse(measured(each, size));
         }
-        root = parser.parse(withShortNames(text));
+        root = parser.parse(measured(text, size));
     }
 
-    private static String withShortNames(String text) throws IOException {
+    private static String measured(String text, SchemaSize size) throws IOException {
         try (JsonParser json = JsonOutput.FACTORY.createParser(text).enable(JsonParser.Feature.ALLOW_COMMENTS)) {
             for (JsonToken token = json.nextToken(); token != null; token = json.nextToken()) {
                 if (token == JsonToken.VALUE_STRING
                         && ("name".equals(json.currentName()) || "namespace".equals(json.currentName()))) {
-                    PayloadFormat.checkName(json.getTextLength());
+                    SchemaSize.checkName(json.getTextLength());
+                } else if (token.isStructStart()
+                        || (token.isScalarValue() && json.getParsingContext().inArray())) {
+                    size.addParts(1);
                 }
             }
         }

@@ -5,15 +5,6 @@ import java.nio.ByteBuffer;
 
 /** A parsed schema. Immutable. */
 interface PayloadFormat {
-    /** Of a type or package. The libraries copy it into each name below it, so that a small schema could fill the heap. */
-    int MAX_NAME_CHARS = 250;
-
-    static void checkName(int chars) throws IOException {
-        if (chars > MAX_NAME_CHARS) {
-            throw new IOException("it has a name of over " + MAX_NAME_CHARS + " characters");
-        }
-    }
-
     /**
      * Writes one value, and leaves the payload's position behind it.
      *

@@ -52,6 +52,7 @@ final class ProtoFiles {
             .collect(Collectors.toUnmodifiableMap(FileDescriptor::getName, file -> file));
 
     final FileDescriptor main;
+    private final SchemaSize size;
 
     /** By the name of the import, or of a folder whose files are all in one resource. */
     private final Map<String, FileDescriptor> files = new HashMap<>(WELL_KNOWN);
@@ -59,7 +60,8 @@ final class ProtoFiles {
     private final Map<String, Descriptor> messages = new HashMap<>();
 
     /** @param references by their names, each after those that it needs */
-    ProtoFiles(String text, Map<String, String> references) throws IOException {
+    ProtoFiles(String text, Map<String, String> references, SchemaSize size) throws IOException {
+        this.size = size;
         for (Map.Entry<String, String> each : references.entrySet()) {
             if (!WELL_KNOWN.containsKey(each.getKey()) && resourceFor(each.getKey()) == null) {
                 files.put(each.getKey(), build(each.getKey(), each.getValue()));
@@ -87,7 +89,7 @@ final class ProtoFiles {
         FileDescriptorProto given = BASE64.matcher(text).matches()
                 ? FileDescriptorProto.parseFrom(Base64.getDecoder().decode(text))
                 : ProtoParser.parse(text);
-        checkNames(given.getPackage().length(), given.getMessageTypeList(), given.getEnumTypeList());
+        measure(given.getPackage().length(), given.getMessageTypeList(), given.getEnumTypeList());
         FileDescriptorProto.Builder file = given.toBuilder()
                 .setName(name)
                 .clearDependency()
@@ -115,14 +117,16 @@ final class ProtoFiles {
         }
     }
 
-    private static void checkNames(int scopeChars, List<DescriptorProto> types, List<EnumDescriptorProto> enums)
+    private void measure(int scopeChars, List<DescriptorProto> types, List<EnumDescriptorProto> enums)
             throws IOException {
-        PayloadFormat.checkName(scopeChars);
+        SchemaSize.checkName(scopeChars);
         for (EnumDescriptorProto type : enums) {
-            PayloadFormat.checkName(scopeChars + 1 + type.getName().length());
+            size.addParts(1 + type.getValueCount());
+            SchemaSize.checkName(scopeChars + 1 + type.getName().length());
         }
         for (DescriptorProto type : types) {
-            checkNames(scopeChars + 1 + type.getName().length(), type.getNestedTypeList(), type.getEnumTypeList());
+            size.addParts(1 + type.getFieldCount() + type.getOneofDeclCount() + type.getExtensionCount());
+            measure(scopeChars + 1 + type.getName().length(), type.getNestedTypeList(), type.getEnumTypeList());
         }
     }
 

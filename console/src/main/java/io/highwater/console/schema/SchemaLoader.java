@@ -43,6 +43,7 @@ final class SchemaLoader {
     /** The texts of the references by their names, each after those that it needs. */
     private final Map<String, String> referred = new LinkedHashMap<>();
 
+    private final SchemaSize size = new SchemaSize();
     private int fetchedBytes;
 
     SchemaLoader(RegistryHttp http, Clock clock) {
@@ -51,8 +52,9 @@ final class SchemaLoader {
         this.deadlineMs = clock.monotonicMs() + MAX_MS;
     }
 
-    int fetchedBytes() {
-        return fetchedBytes;
+    /** What the schema counts among those that are remembered. */
+    int textBytes() {
+        return Math.max(fetchedBytes, size.textBytes());
     }
 
     /** Fails unless the registry has the subject. */
@@ -70,8 +72,8 @@ final class SchemaLoader {
         addReferences(main, 1);
         synchronized (PARSING) {
             return switch (type) {
-                case "AVRO" -> new AvroFormat(text, referred.values());
-                case "PROTOBUF" -> new ProtobufFormat(new ProtoFiles(text, referred));
+                case "AVRO" -> new AvroFormat(text, referred.values(), size);
+                case "PROTOBUF" -> new ProtobufFormat(new ProtoFiles(text, referred, size));
                 default -> throw new IOException("its type is not AVRO, PROTOBUF or JSON");
             };
         }

@@ -106,7 +106,7 @@ public final class SchemaRegistry implements AutoCloseable {
                 loader.require(key.toString());
             }
             return new Found(
-                    format, null, Math.max(MIN_SCHEMA_BYTES, loader.fetchedBytes()), clock.monotonicMs() + SCHEMA_MS);
+                    format, null, Math.max(MIN_SCHEMA_BYTES, loader.textBytes()), clock.monotonicMs() + SCHEMA_MS);
         } catch (UndecodableException e) {
             return failed(e, clock.monotonicMs() - startMs);
         } catch (IOException | RuntimeException | StackOverflowError e) {

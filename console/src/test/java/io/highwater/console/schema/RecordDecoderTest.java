@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -136,6 +137,22 @@ class RecordDecoderTest {
         server.register(1, "t-value", type, schema.replace("LONG", "n".repeat(150)));
 
         assertThat(value(framed(1, "00"))).endsWith("it has a name of over 250 characters");
+    }
+
+    @Test
+    void aDenseSchemaCountsByItsParts() {
+        server.register(1, "a", "AVRO", "{'type':'int','p':[{}" + ",{}".repeat(40_000) + "]}");
+        String symbols =
+                IntStream.range(0, 40_000).mapToObj(i -> "A" + i + "=0;").collect(Collectors.joining());
+        server.register(2, "p", "PROTOBUF", "message M {} enum E {" + symbols + "}");
+        for (int id = 3; id <= 5; id++) {
+            server.register(id, "s" + id, "AVRO", "{'type':'int','p':[{}" + ",{}".repeat(25_000) + "]}");
+        }
+
+        assertThat(List.of(value(framed(1, "00")), value(framed(2, "00"))))
+                .allMatch(each -> each.contains("over 30000 types"));
+        assertThat(List.of(value(framed(3, "00")), value(framed(4, "00")))).containsOnly("0");
+        assertThat(value(framed(5, "00"))).contains("the schemas of the last minute");
     }
 
     @Test
