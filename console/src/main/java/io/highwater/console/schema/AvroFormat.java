@@ -81,7 +81,10 @@ final class AvroFormat implements PayloadFormat {
             case STRING -> json.writeString(JsonOutput.text(bytes(in)));
             case BYTES -> writeBytes(schema, bytes(in), out);
             case FIXED -> writeBytes(schema, take(in, schema.getFixedSize()), out);
-            case INT -> writeNumber(schema, Math.toIntExact(ByteUtils.readVarlong(in)), json);
+            case INT -> {
+                int number = Math.toIntExact(ByteUtils.readVarlong(in));
+                writeNumber(schema, number, json);
+            }
             case LONG -> writeNumber(schema, ByteUtils.readVarlong(in), json);
             case FLOAT -> json.writeNumber(in.getFloat());
             case DOUBLE -> json.writeNumber(in.getDouble());
