@@ -232,20 +232,25 @@ class ApplyIT {
         write(8);
         throttle("1024");
 
-        assertThat(apply("root", "topics: {t: {replication.factor: 3}}", "--no-wait")
-                        .err())
-                .contains("t would refuse writes");
-        assertThat(apply("root", file.formatted(3), "--no-wait").out()).contains("Run this command again");
+        String wider = "topics: {t: {replication.factor: 3}}";
+        succeed(wider, "--no-wait");
         awaitMoves(1);
+        awaitMinimum("1");
         write(1);
+        assertThat(export()).contains("replication.factor: 3", "min.insync.replicas: 2");
+        assertThat(succeed(file.formatted(3), "--dry-run")).contains("No differences.");
 
         succeed(before);
         awaitMoves(0);
+        awaitMinimum("2");
         assertThat(export()).isEqualTo(before);
 
+        succeed(wider, "--no-wait");
+        awaitMoves(1);
         throttle("100000000");
-        succeed(file.formatted(3));
-        assertThat(export()).contains("replication.factor: 3", "min.insync.replicas: 2");
+        awaitMoves(0);
+        awaitMinimum("2");
+        assertThat(cluster.state("t", 0).inSyncReplicas()).hasSize(3);
         assertThat(apply("root", before).err()).contains("factor of 1, below its min.insync.replicas of 2");
     }
 
@@ -272,6 +277,18 @@ class ApplyIT {
         await().atMost(Duration.ofSeconds(60))
                 .until(() ->
                         admin.listPartitionReassignments().reassignments().get().size() == count);
+    }
+
+    private static void awaitMinimum(String value) {
+        ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, "t");
+        await().atMost(Duration.ofSeconds(60))
+                .until(() -> admin.describeConfigs(List.of(topic))
+                        .all()
+                        .get()
+                        .get(topic)
+                        .get("min.insync.replicas")
+                        .value()
+                        .equals(value));
     }
 
     private static void write(int records) {

@@ -146,6 +146,46 @@ class BalancerIT {
     }
 
     @Test
+    void topicsBelowTheirMinimumTakeWritesDuringADrainAndGetItBackAfterARestartOfAll() throws Exception {
+        String minimum = "min.insync.replicas";
+        start(3, RATE + "=1024", minimum + "=2", "broker.session.timeout.ms=4000");
+        ConfigResource orders = new ConfigResource(ConfigResource.Type.TOPIC, "orders");
+        ConfigResource changed = new ConfigResource(ConfigResource.Type.TOPIC, "changed");
+        for (ConfigResource topic : List.of(orders, changed)) {
+            cluster.createTopic(topic.name(), List.of(List.of(1)), Map.of());
+            writeMegabytes(topic.name(), 8);
+        }
+
+        assertThat(highwater("drain", "1", "--no-wait").out()).doesNotContain("refuses writes");
+        await().atMost(TIMEOUT)
+                .until(() -> admin().listPartitionReassignments()
+                                .reassignments()
+                                .get()
+                                .size()
+                        == 2);
+        writeMegabytes("orders", 1);
+        assertThat(cluster.state("orders", 0).inSyncReplicas()).containsExactly(1);
+        assertThat(highwater("export").out()).contains("orders").doesNotContain(minimum);
+        admin().incrementalAlterConfigs(Map.of(changed, change(minimum, "3").get(ALL_BROKERS)))
+                .all()
+                .get();
+        cluster.brokers().forEach(TestBroker::kill);
+        cluster.startAll();
+        set(RATE, "100000000");
+
+        await().atMost(TIMEOUT)
+                .until(() -> new JsonObject(
+                                highwater("balance", "--status", "--json").out())
+                        .getJsonObject("minimums")
+                        .isEmpty());
+        cluster.awaitSameMetadata();
+        assertThat(cluster.state("orders", 0).assignedReplicas()).doesNotContain(1);
+        assertThat(settings(orders)).containsEntry(minimum, "2");
+        assertThat(settings(changed)).containsEntry(minimum, "3");
+        assertThat(highwater("export").out()).containsOnlyOnce(minimum);
+    }
+
+    @Test
     void aDrainEndsWhileAProducerWritesFasterThanTheThrottle() throws Exception {
         start(2, RATE + "=1000000");
         cluster.createTopic("orders", List.of(List.of(1)), Map.of());

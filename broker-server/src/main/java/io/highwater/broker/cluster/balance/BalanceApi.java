@@ -9,6 +9,7 @@ import io.highwater.broker.cluster.balance.plan.ClusterState;
 import io.highwater.broker.cluster.balance.plan.PlanPreview;
 import io.highwater.broker.cluster.balance.plan.StopCheck;
 import io.highwater.broker.cluster.balance.state.FactorRequest;
+import io.highwater.broker.cluster.balance.state.LoweredMinimum;
 import io.highwater.broker.cluster.balance.state.MoveJson;
 import io.highwater.broker.cluster.balance.state.StoredMoves;
 import io.highwater.broker.thread.Threads;
@@ -16,6 +17,7 @@ import io.highwater.controlplane.BrokerView;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.ControlPlane;
 import io.highwater.controlplane.QuorumState;
+import io.highwater.controlplane.TopicView;
 import io.highwater.controlplane.access.Access;
 import io.highwater.controlplane.access.AccessRule;
 import io.vertx.core.Future;
@@ -29,6 +31,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -260,10 +263,18 @@ public final class BalanceApi implements AutoCloseable {
             drains.add(new BalanceReport.Draining(
                     id, replicas.getOrDefault(id, 0), broker != null && broker.active(), drain.unregister()));
         });
+        Map<String, LoweredMinimum> minimums = new TreeMap<>();
+        stored.minimums().forEach((id, minimum) -> {
+            TopicView topic = image.topic(id);
+            if (topic != null) {
+                minimums.put(topic.name(), minimum);
+            }
+        });
         return new BalanceReport(
                 drains,
                 stored.balance(),
                 stored.factors(),
+                minimums,
                 reader.settings().automatic(),
                 controlPlane.activeController() != QuorumState.NONE,
                 Stream.concat(image.brokers().stream().map(BrokerView::id), replicas.keySet().stream())

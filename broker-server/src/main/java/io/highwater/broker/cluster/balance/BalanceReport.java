@@ -1,6 +1,7 @@
 package io.highwater.broker.cluster.balance;
 
 import io.highwater.broker.cluster.balance.plan.MoveStatus;
+import io.highwater.broker.cluster.balance.state.LoweredMinimum;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param balance {@code asked} while a request to balance stands, {@code done} after it was fulfilled, a sentence if it could
  *     not be, or else null
  * @param factors the replication factors that topics have yet to reach; null from a release before 0.10
+ * @param minimums the lowered {@code min.insync.replicas}, by topic; null from a release before 0.10
  * @param automatic whether replicas move unasked
  * @param activeController whether there is one. Without it nothing moves, and the rest may be out of date
  * @param brokers the ids of those that are registered or have a replica
@@ -20,6 +22,7 @@ public record BalanceReport(
         List<Draining> drains,
         @Nullable String balance,
         @Nullable Map<String, Integer> factors,
+        @Nullable Map<String, LoweredMinimum> minimums,
         boolean automatic,
         boolean activeController,
         List<Integer> brokers,

@@ -184,6 +184,7 @@ public final class Balancer implements ImageListener, AutoCloseable {
         boolean hasWork = settings.automatic()
                 || !stored.requests().equals(BalanceRequests.NONE)
                 || !stored.factorRequests().isEmpty()
+                || !stored.minimums().isEmpty()
                 || !stored.status().equals(MoveStatus.IDLE);
         if (!isRunner(image)) {
             offerToRun(image, self, hasWork);
@@ -265,6 +266,8 @@ public final class Balancer implements ImageListener, AutoCloseable {
             storedMs = nowMs;
             logProblems(status, before);
         }
+        TopicMinimums minimums = new TopicMinimums(controlPlane, reader, controller);
+        minimums.lower(round.start());
         if (!round.start().isEmpty() || !round.cancel().isEmpty()) {
             reassign(round);
         }
@@ -285,6 +288,7 @@ public final class Balancer implements ImageListener, AutoCloseable {
         if (!ended.isEmpty()) {
             controller.store(ended);
         }
+        minimums.restore();
     }
 
     private void reassign(Round round) throws InterruptedException {

@@ -167,6 +167,14 @@ final class ClusterReader {
         return partitions;
     }
 
+    /** Those of one topic, without their sizes. */
+    List<PartitionFacts> partitions(ClusterImage now, TopicView topic) {
+        int minInSync = new TopicSettings(name -> config.current().value(name)).minInsyncReplicas(now, topic.name());
+        List<PartitionFacts> partitions = new ArrayList<>();
+        topic.partitions().forEach(partition -> partitions.add(facts(partition, minInSync, Map.of())));
+        return partitions;
+    }
+
     private static PartitionFacts facts(PartitionView partition, int minInSync, Map<Integer, Long> sizes) {
         Long ofLeader = sizes.get(partition.leader());
         Map<Integer, Long> copied = partition.addingReplicas().isEmpty() ? Map.of() : new HashMap<>(sizes);

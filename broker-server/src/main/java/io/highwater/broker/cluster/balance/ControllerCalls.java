@@ -21,6 +21,7 @@ import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignablePartition;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignableTopic;
@@ -67,25 +68,40 @@ final class ControllerCalls implements ImageListener {
 
     /** Changes stored settings of the balancer, all or none. A null value deletes its setting. */
     void store(Map<String, @Nullable String> changes) throws BalanceException, InterruptedException {
-        AlterConfigsResource resource = new AlterConfigsResource()
-                .setResourceType(StoredMoves.RESOURCE.type().id())
-                .setResourceName(StoredMoves.RESOURCE.name());
-        changes.forEach((name, value) -> resource.configs()
-                .add(new AlterableConfig()
-                        .setName(name)
-                        .setValue(value)
-                        .setConfigOperation(
-                                (value == null ? AlterConfigOp.OpType.DELETE : AlterConfigOp.OpType.SET).id())));
-        IncrementalAlterConfigsRequestData request = new IncrementalAlterConfigsRequestData();
-        request.resources().add(resource);
-        for (var result : ((IncrementalAlterConfigsResponseData) ask(request)).responses()) {
-            check(result.errorCode(), result.errorMessage());
+        String refusal = alter(Map.of(StoredMoves.RESOURCE, changes));
+        if (refusal != null) {
+            throw refused(refusal);
         }
-        await(image -> {
-            Map<String, String> stored = image.config(StoredMoves.RESOURCE);
-            return changes.entrySet().stream()
-                    .allMatch(each -> Objects.equals(stored.get(each.getKey()), each.getValue()));
+    }
+
+    /** Changes settings, for each resource all or none. Returns why one was refused, or null. */
+    @Nullable
+    String alter(Map<ConfigResource, Map<String, @Nullable String>> changes)
+            throws BalanceException, InterruptedException {
+        IncrementalAlterConfigsRequestData request = new IncrementalAlterConfigsRequestData();
+        changes.forEach((owner, values) -> {
+            AlterConfigsResource resource = new AlterConfigsResource()
+                    .setResourceType(owner.type().id())
+                    .setResourceName(owner.name());
+            values.forEach((name, value) -> resource.configs()
+                    .add(new AlterableConfig()
+                            .setName(name)
+                            .setValue(value)
+                            .setConfigOperation(
+                                    (value == null ? AlterConfigOp.OpType.DELETE : AlterConfigOp.OpType.SET).id())));
+            request.resources().add(resource);
         });
+        for (var result : ((IncrementalAlterConfigsResponseData) ask(request)).responses()) {
+            if (result.errorCode() != Errors.NONE.code()) {
+                return reason(result.errorCode(), result.errorMessage());
+            }
+        }
+        await(image -> changes.entrySet().stream().allMatch(owner -> {
+            Map<String, String> stored = image.config(owner.getKey());
+            return owner.getValue().entrySet().stream()
+                    .allMatch(each -> Objects.equals(stored.get(each.getKey()), each.getValue()));
+        }));
+        return null;
     }
 
     /** Starts and cancels reassignments, and returns why some were refused, by partition. */
@@ -171,13 +187,20 @@ final class ControllerCalls implements ImageListener {
 
     private static void check(short error, @Nullable String message) throws BalanceException {
         if (error != Errors.NONE.code()) {
-            throw new BalanceException("the controller has refused the balancer: " + reason(error, message));
+            throw refused(reason(error, message));
         }
+    }
+
+    private static BalanceException refused(String reason) {
+        return new BalanceException("the controller has refused the balancer: " + reason);
     }
 
     private static String reason(short error, @Nullable String message) {
         if (error == Errors.CLUSTER_AUTHORIZATION_FAILED.code()) {
             return "the brokers' user needs Alter and AlterConfigs on the cluster";
+        }
+        if (error == Errors.TOPIC_AUTHORIZATION_FAILED.code()) {
+            return "the brokers' user needs AlterConfigs on the topic";
         }
         return message == null || message.isEmpty() ? Errors.forCode(error).message() : message;
     }

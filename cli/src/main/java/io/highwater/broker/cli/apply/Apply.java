@@ -106,7 +106,7 @@ public final class Apply {
             Differences all = compare(mistakes);
             boolean isCurrent = new Validation(requests(true), reader.factors, mistakes, onlyOfChanges).check(all);
             if (isCurrent || Clock.SYSTEM.monotonicMs() >= endMs) {
-                checkHarm(all, onlyOfChanges);
+                checkFlags(all, onlyOfChanges);
                 mistakes.throwIfAny();
                 onlyOfChanges.lines().forEach(line -> err.println("Without --dry-run: " + line));
                 return all;
@@ -115,14 +115,7 @@ public final class Apply {
         }
     }
 
-    private void checkHarm(Differences all, Mistakes mistakes) {
-        for (Differences.Count factor : all.stoppingWrites) {
-            mistakes.add(
-                    factor.topic().line(),
-                    factor.topic().name() + " would refuse writes during the copies, because it has fewer replicas than"
-                            + " its min.insync.replicas. Add its settings to the file as export shows them, or"
-                            + " \"settings: {}\" if it has none; then apply lowers that minimum until the copies end");
-        }
+    private void checkFlags(Differences all, Mistakes mistakes) {
         for (Change change : all.settings) {
             if (change.loss() != null && !options.mayDropRecords()) {
                 mistakes.add(
@@ -146,7 +139,6 @@ public final class Apply {
         require(requests.alter(
                 all.settings.stream().filter(each -> !each.waitsForReplicas()).toList()));
         require(requests.addPartitions(all.partitions));
-        require(requests.alter(all.lowered));
         reader.factors.request(Validation.byId(all.factors));
 
         Set<String> moving = new TreeSet<>(all.underWay);
@@ -174,10 +166,10 @@ public final class Apply {
                     + " are still moving; highwater balance --status shows how far.");
         }
         if (!hasReplicas) {
-            out.println("The higher min.insync.replicas of "
+            out.println("The new min.insync.replicas of "
                     + Phrases.list(
                             later.stream().map(each -> each.topic().name()).toList())
-                    + " would stop writes until the new replicas are there. Run this command again to set it.");
+                    + " has to wait until the replicas have moved. Run this command again to set it.");
         }
         return hasReplicas && (hasMoved || !options.waits()) ? 0 : DIFFERS;
     }

@@ -27,7 +27,8 @@ final class Differences {
      * @param to null returns it to the default
      * @param result the value in force afterwards; null if it is a default that cannot be read
      * @param loss how it drops records, as a clause
-     * @param waitsForReplicas a higher minimum of in-sync replicas would stop writes until the new replicas are there
+     * @param waitsForReplicas a minimum of in-sync replicas that would stop writes during the moves, or that the balancer
+     *     could take for the one that it has lowered
      */
     record Change(
             Topic topic,
@@ -46,16 +47,6 @@ final class Differences {
 
     final List<Topic> newTopics = new ArrayList<>();
     final List<Change> settings = new ArrayList<>();
-
-    /**
-     * While replicas are added, a partition needs as many in sync as its minimum asks for, even if it had fewer. So the
-     * minimum is lowered first, and one of {@link #settings} raises it after the copies.
-     */
-    final List<Change> lowered = new ArrayList<>();
-
-    /** New factors that need that, of topics without settings in the file: no later run would raise their minimum. */
-    final List<Count> stoppingWrites = new ArrayList<>();
-
     final List<Count> partitions = new ArrayList<>();
     final List<Count> factors = new ArrayList<>();
     final List<Acl> acls = new ArrayList<>();
@@ -82,7 +73,6 @@ final class Differences {
     int count() {
         return newTopics.size()
                 + settings.size()
-                + lowered.size()
                 + partitions.size()
                 + factors.size()
                 + acls.size()
@@ -122,10 +112,6 @@ final class Differences {
                         topic.name() + " would have a replication factor of " + factor + ", below its "
                                 + MIN_IN_SYNC_REPLICAS_CONFIG + " of " + minInSync
                                 + "; change one of them in the file");
-            } else if (changesFactor
-                    && lacksReplicas(now, factor, minInSync)
-                    && lacksReplicas(now, factor, minInSync(now.inForce().get(MIN_IN_SYNC_REPLICAS_CONFIG)))) {
-                lowerMinInSync(topic, now, factor, minInSync);
             }
         }
     }
@@ -133,19 +119,6 @@ final class Differences {
     /** Whether this minimum stops writes until the topic has this factor. The brokers cap it at the factor. */
     private static boolean lacksReplicas(Contents.Topic now, int factor, int minInSync) {
         return Math.min(minInSync, factor) > now.fewestReplicas();
-    }
-
-    private void lowerMinInSync(Topic topic, Contents.Topic now, int factor, int afterwards) {
-        SortedMap<String, String> own = now.settings();
-        if (topic.settings() == null || own == null) {
-            stoppingWrites.add(new Count(topic, now, factor));
-            return;
-        }
-        String name = MIN_IN_SYNC_REPLICAS_CONFIG;
-        String low = Integer.toString(now.fewestReplicas());
-        lowered.add(new Change(topic, name, own.get(name), low, low, null, false));
-        settings.removeIf(each -> each.waitsForReplicas() && each.topic().name().equals(topic.name()));
-        settings.add(new Change(topic, name, low, topic.values().get(name), Integer.toString(afterwards), null, true));
     }
 
     private void comparePartitions(Topic topic, Contents.Topic now) {
@@ -181,8 +154,8 @@ final class Differences {
                 (same, old) -> wanted.getOrDefault(name, cluster.defaults().get(name))));
         RecordLoss loss = new RecordLoss(now.inForce(), after);
         for (String name : names) {
-            boolean waits =
-                    name.equals(MIN_IN_SYNC_REPLICAS_CONFIG) && lacksReplicas(now, factor, minInSync(after.get(name)));
+            boolean waits = name.equals(MIN_IN_SYNC_REPLICAS_CONFIG)
+                    && (now.isMinimumLowered() || lacksReplicas(now, factor, minInSync(after.get(name))));
             settings.add(
                     new Change(topic, name, own.get(name), wanted.get(name), after.get(name), loss.by(name), waits));
         }

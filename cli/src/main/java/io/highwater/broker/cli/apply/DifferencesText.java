@@ -31,7 +31,6 @@ final class DifferencesText {
             topic.values().forEach((name, value) -> parts.add(name + " " + value(name, value)));
             lines.add("+ topic " + topic.name() + ": " + String.join(", ", parts));
         }
-        all.lowered.forEach(change -> lines.add("~ topic " + of(change) + ", so that writes go on during the copies"));
         for (Change change : all.settings) {
             lines.add("~ topic " + of(change) + (change.loss() == null ? "" : ", which " + loss(change)));
         }

@@ -50,7 +50,6 @@ final class Validation {
                                 topic.name(), result.numPartitions(topic.name()).get()))
                 .forEach(this::note);
         requests.alter(all.settings).forEach(this::note);
-        requests.alter(all.lowered).forEach(this::note);
         requests.addPartitions(all.partitions).forEach(this::note);
         requests.setQuotas(all.quotas).forEach(this::note);
         checkTotalPartitions(all);

@@ -3,7 +3,9 @@ package io.highwater.broker.cli.balance;
 import io.highwater.broker.cli.client.ClusterConnection;
 import io.highwater.broker.cluster.balance.BalanceCommand;
 import io.highwater.broker.cluster.balance.BalanceCommand.Kind;
+import io.highwater.broker.cluster.balance.BalanceReport;
 import io.highwater.broker.cluster.balance.plan.PlanPreview;
+import io.highwater.broker.cluster.balance.state.LoweredMinimum;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -12,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
@@ -30,11 +33,21 @@ public final class FactorChanges implements AutoCloseable {
 
     /** The factors that topics have yet to reach. None if there is no balancer, or this user may not ask it. */
     public Map<String, Integer> requested() throws InterruptedException {
+        return ofStatus(BalanceReport::factors);
+    }
+
+    /** The minimums of in-sync replicas that are lowered for moves, by topic. None in the same cases. */
+    public Map<String, LoweredMinimum> lowered() throws InterruptedException {
+        return ofStatus(BalanceReport::minimums);
+    }
+
+    private <T> Map<String, T> ofStatus(Function<BalanceReport, @Nullable Map<String, T>> part)
+            throws InterruptedException {
         if (unavailable == null) {
             try {
-                Map<String, Integer> factors = client.status().factors();
-                if (factors != null) {
-                    return factors;
+                Map<String, T> byTopic = part.apply(client.status());
+                if (byTopic != null) {
+                    return byTopic;
                 }
                 unavailable = NO_BALANCER;
             } catch (BalanceClient.Failure e) {

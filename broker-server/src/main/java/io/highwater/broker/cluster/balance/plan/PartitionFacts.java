@@ -65,7 +65,7 @@ public record PartitionFacts(
     }
 
     /** While a replica is added, the partition needs that one in sync too, until it has as many as the setting. */
-    boolean pausesWritesToMove() {
+    public boolean pausesWritesToMove() {
         return minInSyncSetting > replicas.size();
     }
 

@@ -117,6 +117,7 @@ public record PlanPreview(
         Map<Integer, Long> sent = new HashMap<>();
         int copies = 0;
         int reorders = 0;
+        Map<String, Integer> lowered = MinimumRules.lowerable(cluster.partitions());
         int paused = 0;
         long bytes = 0;
         for (Move move : plan.moves()) {
@@ -125,7 +126,9 @@ public record PlanPreview(
             if (waits != null) {
                 notes.add(partition, waits);
             }
-            if (partition.pausesWritesToMove() && !move.adding().isEmpty()) {
+            if (!move.adding().isEmpty()
+                    && lowered.getOrDefault(partition.topic(), partition.minInSyncSetting())
+                            > partition.replicas().size()) {
                 paused++;
             }
             if (listed.size() < MAX_LISTED) {

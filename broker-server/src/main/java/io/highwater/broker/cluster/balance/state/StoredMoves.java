@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param balance {@link #ASKED}, {@link #DONE}, a sentence that says why the last request has ended short of that, or null
  * @param factorRequests also those whose topics are deleted
  * @param factors what they ask for, by the names of the topics. If two commands have crossed, the higher one comes first
+ * @param minimums by the ids of their topics, also deleted ones
  * @param unreadable the names of the settings that are not in their format, and count as absent
  */
 public record StoredMoves(
@@ -34,6 +36,7 @@ public record StoredMoves(
         @Nullable String balance,
         List<FactorRequest> factorRequests,
         Map<String, Integer> factors,
+        Map<Uuid, LoweredMinimum> minimums,
         MoveStatus status,
         List<String> unreadable) {
     /** Where they are. */
@@ -61,6 +64,7 @@ public record StoredMoves(
     public static StoredMoves of(ClusterImage image) {
         Map<Integer, Drain> drains = new TreeMap<>();
         List<FactorRequest> factorRequests = new ArrayList<>();
+        Map<Uuid, LoweredMinimum> minimums = new TreeMap<>();
         MoveStatus status = MoveStatus.IDLE;
         List<Running> running = List.of();
         List<String> unreadable = new ArrayList<>();
@@ -74,6 +78,10 @@ public record StoredMoves(
                             MoveJson.read(each.getValue(), Drain.class));
                 } else if (name.startsWith(FactorRequest.PREFIX)) {
                     factorRequests.add(FactorRequest.parse(name));
+                } else if (name.startsWith(LoweredMinimum.PREFIX)) {
+                    minimums.put(
+                            Uuid.fromString(name.substring(LoweredMinimum.PREFIX.length())),
+                            MoveJson.read(each.getValue(), LoweredMinimum.class));
                 } else if (name.equals(STATUS)) {
                     status = MoveJson.read(each.getValue(), MoveStatus.class);
                 } else if (name.equals(RUNNING)) {
@@ -93,7 +101,13 @@ public record StoredMoves(
             }
         }
         return new StoredMoves(
-                drains, settings.get(BALANCE), factorRequests, factors, withRunning(status, running), unreadable);
+                drains,
+                settings.get(BALANCE),
+                factorRequests,
+                factors,
+                minimums,
+                withRunning(status, running),
+                unreadable);
     }
 
     /** The name of the request to drain a broker. */

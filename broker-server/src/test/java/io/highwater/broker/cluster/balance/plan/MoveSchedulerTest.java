@@ -483,7 +483,7 @@ class MoveSchedulerTest {
     }
 
     @Test
-    void aPartitionThatWouldRefuseWritesMovesOnlyOnRequestAndWithANote() {
+    void aPartitionBelowItsMinimumMovesOnlyOnRequestAndWithoutANote() {
         ModelCluster cluster = ModelCluster.of(2).topic("a", 2, 1, 1, 100);
         cluster.partitions.values().forEach(partition -> partition.minInSync = 2);
 
@@ -492,9 +492,7 @@ class MoveSchedulerTest {
         assertThat(cluster.run(DEAD_AFTER_MS).reassignments).isZero();
         assertThat(PlanPreview.ofBalance(cluster.state(), cluster.requests(), cluster.settings())
                         .notes())
-                .singleElement()
-                .asString()
-                .contains("refuses writes with acks=all");
+                .isEmpty();
     }
 
     private static String refusal(ModelCluster cluster, int broker, boolean fewerRacks) {
