@@ -17,7 +17,7 @@ final class ApplyCommand extends Command {
 
     ApplyCommand() {
         super(
-                Jvm.CLIENT,
+                Jvm.BRIEF,
                 "ERROR",
                 "apply",
                 "FILE",

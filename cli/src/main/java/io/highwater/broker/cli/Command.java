@@ -21,6 +21,8 @@ abstract class Command {
         NODE,
         /** Shares most classes with a node, and so uses a class archive that exists. */
         CLIENT,
+        /** The same, but its work is too short for the optimizing compiler to pay. */
+        BRIEF,
         /** Only controls other JVMs, which get the user's options. */
         CONTROL,
         /** The same, and it gets the command lines of the JVMs that it starts. */

@@ -11,7 +11,7 @@ final class ExportCommand extends Command {
 
     ExportCommand() {
         super(
-                Jvm.CLIENT,
+                Jvm.BRIEF,
                 "ERROR",
                 "export",
                 "",
