@@ -40,7 +40,7 @@ final class CopyCommand extends TransferCommand {
                 "copy",
                 "SOURCE [TARGET]",
                 "copy the committed records of a topic to another topic or cluster, or go on with that",
-                "0 if all are copied, 3 if retention has deleted some first, 1 after a failure");
+                "0 if all committed records are copied, 3 if some are gone or left for the next run, 1 after a failure");
     }
 
     @Override

@@ -244,6 +244,29 @@ class CopyIT {
     }
 
     @Test
+    void fewerPartitionsWithTheSameRetentionKeepFewerBytes() {
+        topics.cluster.createTopic(source, 4, 1, Map.of("retention.bytes", "1000000"));
+        topics.cluster.createTopic(target, 2, 1, Map.of("retention.bytes", "1000000"));
+        topics.cluster.createTopic(target + "-large", 2, 1, Map.of("retention.bytes", "2000000"));
+
+        assertThat(topics.run(1, copy + " --repartition")).contains("keep fewer bytes");
+        topics.run(0, copy + "-large --repartition");
+    }
+
+    @Test
+    void aLaterRunDoesNotReplaceWhatOthersHaveWrittenToACompactedTarget() {
+        topics.cluster.createTopic(source, 1, 1, Map.of("cleanup.policy", "compact"));
+        for (String value : List.of("a", "b")) {
+            topics.write(List.of(record(source, 0, null, "k", value)));
+            topics.run(0, copy);
+        }
+        topics.write(List.of(record(source, 0, null, "k", "c"), record(target, 0, null, "k", "newer")));
+
+        assertThat(topics.run(1, copy)).contains("replace its own values");
+        assertThat(topics.values(target)).containsExactly("a", "b", "newer");
+    }
+
+    @Test
     void aTopicIsNotCopiedOntoItselfByAnotherAddress() {
         topics.cluster.createTopic(source, 1);
 
@@ -286,6 +309,8 @@ class CopyIT {
                         "2",
                         "segment.bytes",
                         "2000000",
+                        "segment.ms", // one segment, which retention does not delete meanwhile
+                        "31536000000",
                         "leader.replication.throttled.replicas",
                         "0:1",
                         "retention.ms",
@@ -311,6 +336,7 @@ class CopyIT {
                     .isEqualTo(Map.of(
                             "min.insync.replicas", "1",
                             "segment.bytes", "2000000",
+                            "segment.ms", "31536000000",
                             "cleanup.policy", "delete",
                             "retention.ms", "-1",
                             "message.timestamp.type", "CreateTime",

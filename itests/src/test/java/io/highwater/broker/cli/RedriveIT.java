@@ -6,6 +6,7 @@ import static io.highwater.broker.cli.StoredTopics.record;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.itests.share.ShareGroups;
+import io.highwater.testkit.Fault;
 import io.highwater.testkit.HighwaterTestCluster;
 import java.util.Comparator;
 import java.util.List;
@@ -99,6 +100,24 @@ class RedriveIT {
                 .contains("Sent 0", "newer than their letters", "-0, offsets 1, 9", "-5, offsets 0");
         topics.run(3, redrive + " --force");
         assertThat(topics.values(jobs)).containsExactly("a", "b", "a");
+    }
+
+    @Test
+    void aStepThatWasRefusedObeysTheFiltersOfTheNextRun() {
+        String others = jobs + "-others";
+        topics.cluster.createTopic(jobs, 1);
+        topics.cluster.createTopic(others, 1);
+        write(jobs, "a");
+        write(others, "x");
+        topics.write(List.of(letter(letters, "g", jobs, 0, 0, null), letter(letters, "g", others, 0, 0, null)));
+        Fault refusal = topics.cluster.requests("PRODUCE").onTopic(others).fail("INVALID_RECORD");
+        topics.run(1, redrive);
+        refusal.close();
+
+        topics.run(0, redrive + " --topic " + jobs);
+        assertThat(topics.values(others)).containsExactly("x");
+        topics.run(0, redrive);
+        assertThat(topics.values(others)).containsExactly("x", "x");
     }
 
     @Test

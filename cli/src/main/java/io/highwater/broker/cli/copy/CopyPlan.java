@@ -55,13 +55,10 @@ record CopyPlan(
             first.add(asked);
             ends.add(Math.max(asked, Math.min(request.endOffset(), log.stable())));
         }
+        // As for consume, a first time alone only chooses where to begin.
+        TimeRange times = request.times().untilMs() == Long.MAX_VALUE ? TimeRange.ALL : request.times();
         return new CopyPlan(
-                bounds,
-                earlier,
-                earlier != null && resumes ? earlier.times() : request.times(),
-                first,
-                ends,
-                skipsEarlier);
+                bounds, earlier, earlier != null && resumes ? earlier.times() : times, first, ends, skipsEarlier);
     }
 
     /** A finished copy has passed over the records after its last time, so one with a later time cannot go on from it. */
@@ -83,6 +80,11 @@ record CopyPlan(
                 offset == null ? (atTime < 0 ? log.stable() : atTime) : offset < 0 ? log.stable() + offset : offset;
         return Math.max(
                 log.start(), Math.min(asked, offset == null || offset < 0 ? log.stable() : log.highWatermark()));
+    }
+
+    /** Whether it only finishes an interrupted range that ends before this one begins, as that of the day before. */
+    boolean leavesOut(TimeRange asked) {
+        return times.untilMs() < asked.fromMs();
     }
 
     List<TopicIdPartition> partitions() {

@@ -62,7 +62,8 @@ final class CopySteps {
                                 + sources.get(index).topicPartition() + " were deleted before they could be copied.");
                         deletedOffsets += end - next.get(index);
                     }
-                    fetched.computeIfAbsent(index, unused -> new ArrayList<>()).addAll(chunk.batches());
+                    fetched.computeIfAbsent(index, unused -> new ArrayList<>())
+                            .addAll(isExact ? detached(chunk.batches(), end) : chunk.batches());
                     next.set(index, end);
                 }
             }
@@ -73,6 +74,14 @@ final class CopySteps {
             pack(sources.get(index).partition(), each.getValue(), from.get(index), next.get(index), packed);
         }
         return new Read(Step.of(packed), next, deleted, deletedOffsets);
+    }
+
+    /** A repeated step can take a fetch for each partition, and a batch would keep its whole response in memory. */
+    private static List<SourceBatch> detached(List<SourceBatch> batches, long end) {
+        return batches.stream()
+                .filter(each -> each.header().baseOffset() < end)
+                .map(SourceBatch::detached)
+                .toList();
     }
 
     private Map<TopicIdPartition, Long> open(List<Long> next, List<Long> limits) {

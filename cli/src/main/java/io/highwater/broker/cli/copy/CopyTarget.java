@@ -91,14 +91,17 @@ final class CopyTarget {
         }
         List<LogBounds> logs = to.bounds(ClusterAccess.partitionsOf(target));
         checkEarlierRecords(logs);
-        boolean hasOthers = earlier == null && !logs.stream().allMatch(LogBounds::isEmpty);
+        boolean hasOthers = earlier == null ? !logs.stream().allMatch(LogBounds::isEmpty) : earlier.isOvertakenIn(logs);
         List<String> losses = new ArrayList<>();
         if (timestamps.isReplaced()) {
             losses.add("replace the timestamps, because its message.timestamp.type is LogAppendTime");
         } else if (beginsOlderThan(timestamps.retentionMs())) {
             losses.add("delete the oldest records at once, because its retention.ms is " + timestamps.retentionMs());
         }
-        if (knowsSource && isSmaller(settings, RETENTION_BYTES_CONFIG)) {
+        if (knowsSource
+                && settings.get(CLEANUP_POLICY_CONFIG).value().contains(CLEANUP_POLICY_DELETE)
+                && retainedBytes(settings, count)
+                        < retainedBytes(sourceSettings, source.partitions().size())) {
             losses.add("keep fewer bytes than " + source.name() + ", because of its retention.bytes");
         }
         if (rules.isCompacted() && !TargetRules.of(sourceSettings).isCompacted()) {
@@ -238,12 +241,8 @@ final class CopyTarget {
                                 IsolationLevel.READ_UNCOMMITTED)));
     }
 
-    /** -1 is the largest value. */
-    private boolean isSmaller(Config settings, String name) {
-        return settings.get(CLEANUP_POLICY_CONFIG).value().contains(CLEANUP_POLICY_DELETE)
-                && Long.compareUnsigned(
-                                Long.parseLong(settings.get(name).value()),
-                                Long.parseLong(sourceSettings.get(name).value()))
-                        < 0;
+    private static double retainedBytes(Config settings, int partitions) {
+        double ofEach = Long.parseLong(settings.get(RETENTION_BYTES_CONFIG).value());
+        return ofEach < 0 ? Double.POSITIVE_INFINITY : ofEach * partitions;
     }
 }

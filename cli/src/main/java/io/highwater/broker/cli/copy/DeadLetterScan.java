@@ -76,7 +76,9 @@ final class DeadLetterScan {
             return;
         }
         // An interrupted step is repeated as a whole, although a time such as "1 hour ago" has moved since.
-        if (!request.wants(read) && !interrupted.contains(read.original().inTopic(Uuid.ZERO_UUID))) {
+        boolean isInTime = request.times().covers(read.timestamp())
+                || interrupted.contains(read.original().inTopic(Uuid.ZERO_UUID));
+        if (!request.wants(read) || !isInTime) {
             report.filtered++;
             return;
         }

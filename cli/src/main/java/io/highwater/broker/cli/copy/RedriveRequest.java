@@ -20,10 +20,10 @@ public record RedriveRequest(
         boolean usesCopies,
         boolean isAgain,
         boolean isForced) {
+    /** Whatever its time. */
     boolean wants(DeadLetter letter) {
         return (groups.isEmpty() || groups.contains(letter.group()))
-                && (topics.isEmpty() || topics.contains(letter.original().topic()))
-                && times.covers(letter.timestamp());
+                && (topics.isEmpty() || topics.contains(letter.original().topic()));
     }
 
     boolean wantsAll() {

@@ -9,7 +9,9 @@ import java.util.Objects;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.DefaultRecordBatch;
+import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.apache.kafka.common.utils.internals.ByteUtils;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +64,13 @@ record SourceBatch(RecordBatch header, ByteBuffer bytes) {
                         && count() == batch.nextOffset() - batch.baseOffset()
                 ? new NewBatch(bytes, batch.compressionType(), count(), batch.baseTimestamp(), batch.maxTimestamp())
                 : null;
+    }
+
+    /** With bytes of its own. */
+    SourceBatch detached() {
+        ByteBuffer own = ByteBuffer.wrap(Utils.toArray(bytes));
+        return new SourceBatch(
+                MemoryRecords.readableRecords(own).batches().iterator().next(), own);
     }
 
     private int count() {

@@ -4,6 +4,7 @@ import io.highwater.broker.cli.backup.BackupConsole;
 import io.highwater.broker.thread.Threads;
 import io.highwater.coordination.history.Phrases;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -46,6 +47,7 @@ public final class TopicCopy {
 
     /** Returns the exit code. */
     public int run(boolean isDryRun) throws IOException, InterruptedException {
+        boolean isRangeLeft;
         try (Leaders readers = new Leaders(from);
                 Leaders writers = new Leaders(to)) {
             from.topic(request.source()).checkRights("copy from", List.of(AclOperation.READ), readers.brokers);
@@ -77,12 +79,16 @@ public final class TopicCopy {
             }
             List<TopicIdPartition> targets = ClusterAccess.partitionsOf(target);
             CopySteps steps = new CopySteps(new BatchReader(readers), plan, targets, rules, request.repartitions());
-            copy(plan, steps, new StepWriter(writers), positions, targets.size());
+            copy(plan, steps, new StepWriter(writers), positions, targets);
+            isRangeLeft = plan.leavesOut(request.times());
         }
         print("Copied " + records + " records (" + Phrases.size(bytes) + ") from " + request.source() + " to "
                 + request.target() + "."
                 + (deleted == 0 ? "" : " " + deleted + " offsets were deleted before they could be copied."));
-        return deleted == 0 ? 0 : INCOMPLETE;
+        if (isRangeLeft) {
+            print("That was the rest of an earlier range. Run the command again for the range that it names now.");
+        }
+        return deleted == 0 && !isRangeLeft ? 0 : INCOMPLETE;
     }
 
     private PositionTopic positionsOf(
@@ -115,6 +121,10 @@ public final class TopicCopy {
                             : "Going on where an earlier run was interrupted")
                     + "; --again copies the whole range once more.");
         }
+        if (plan.times().untilMs() != request.times().untilMs()) {
+            console.note(
+                    "The range ends at " + Instant.ofEpochMilli(plan.times().untilMs()) + ", as in that run.");
+        }
         Long offset = request.offset();
         for (LogBounds log : bounds) {
             TopicPartition name = log.partition().topicPartition();
@@ -133,7 +143,8 @@ public final class TopicCopy {
         return plan;
     }
 
-    private void copy(CopyPlan plan, CopySteps steps, StepWriter writer, PositionTopic positions, int targetCount)
+    private void copy(
+            CopyPlan plan, CopySteps steps, StepWriter writer, PositionTopic positions, List<TopicIdPartition> targets)
             throws IOException, InterruptedException {
         CopyPosition earlier = plan.earlier();
         Intent interrupted = earlier == null ? null : earlier.intent();
@@ -156,7 +167,7 @@ public final class TopicCopy {
                         interrupted,
                         intent -> positions.put(
                                 ENTRY,
-                                new CopyPosition(plan.times(), targetCount, before, read.ends(), intent, deleted)
+                                new CopyPosition(plan.times(), targets.size(), before, read.ends(), intent, deleted, -1)
                                         .asEntry()));
                 interrupted = null;
                 next = read.ends();
@@ -166,7 +177,10 @@ public final class TopicCopy {
                 console.progress(records + " records (" + Phrases.size(bytes) + ") copied, up to "
                         + plan.offsetsFrom(next) + " to go");
             }
-            positions.put(ENTRY, new CopyPosition(plan.times(), targetCount, next, List.of(), null, 0).asEntry());
+            long targetEnd = CopyPosition.endOf(to.bounds(targets));
+            positions.put(
+                    ENTRY,
+                    new CopyPosition(plan.times(), targets.size(), next, List.of(), null, 0, targetEnd).asEntry());
         } catch (ExecutionException e) {
             if (e.getCause() instanceof IOException failure) {
                 throw failure;
