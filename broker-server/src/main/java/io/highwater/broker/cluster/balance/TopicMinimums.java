@@ -70,10 +70,11 @@ record TopicMinimums(ControlPlane controlPlane, ClusterReader reader, Controller
         return refusal;
     }
 
-    /** Of the topics that have no running move and no factor to reach. One that is refused holds up no other. */
+    /** Of the topics that have no running move, and no factor to reach unless the balancer is stalled. One that is refused holds up no other. */
     void restore() throws BalanceException, InterruptedException {
         StoredMoves stored = StoredMoves.of(controlPlane.image());
-        Set<String> moving = new HashSet<>(stored.factors().keySet());
+        Set<String> moving = new HashSet<>(
+                stored.status().stalled() ? Set.of() : stored.factors().keySet());
         stored.status().running().forEach(move -> moving.add(move.topic()));
         String failure = null;
         for (Map.Entry<Uuid, LoweredMinimum> each : stored.minimums().entrySet()) {

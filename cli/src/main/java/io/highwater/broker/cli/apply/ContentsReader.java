@@ -69,7 +69,7 @@ final class ContentsReader implements AutoCloseable {
             } else if (its != null) {
                 LoweredMinimum minimum = lowered.get(topic.name());
                 var own = SystemSettings.without(
-                        SystemSettings.withMinimumRestored(its.own, minimum),
+                        LoweredMinimum.restored(its.own, minimum),
                         restored.get(topic.topicId().toString()));
                 topics.put(
                         topic.name(),

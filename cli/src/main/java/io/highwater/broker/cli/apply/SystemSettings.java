@@ -5,7 +5,6 @@ import io.highwater.broker.backup.store.Suspension;
 import io.highwater.broker.backup.store.TopicRestoreMark;
 import io.highwater.broker.backup.store.UnfinishedTopics;
 import io.highwater.broker.cli.backup.restore.RestorePlan;
-import io.highwater.broker.cluster.balance.state.LoweredMinimum;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -46,15 +45,6 @@ final class SystemSettings {
             giveBack(settings, pending, saved.settings());
         }
         settings.keySet().removeAll(THROTTLED_REPLICAS);
-        return settings;
-    }
-
-    /** The topic's own settings once the balancer has restored the minimum that it has lowered, if any. */
-    static Map<String, String> withMinimumRestored(Map<String, String> own, @Nullable LoweredMinimum lowered) {
-        Map<String, String> settings = new TreeMap<>(own);
-        if (lowered != null && lowered.isIn(own)) {
-            settings.compute(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG, (same, low) -> lowered.from());
-        }
         return settings;
     }
 
