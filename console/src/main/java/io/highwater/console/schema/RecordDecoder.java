@@ -75,11 +75,11 @@ public final class RecordDecoder {
         boolean isUnlikely = id.number() >= MAX_LIKELY_ID;
         boolean mayBePlain =
                 header == null && (part.remaining() == Long.BYTES || (isKey && isUnlikely)) && !hasSubject(isKey);
-        if (mayBePlain
-                && (isUnlikely
-                        || hasSubject(!isKey)
-                        || (other != null && id.equals(SchemaId.read(other.slice(), false))))) {
+        if (mayBePlain && (isUnlikely || (other != null && id.equals(SchemaId.read(other.slice(), false))))) {
             return null;
+        } else if (mayBePlain && hasSubject(!isKey)) {
+            UndecodableException ofOwn = find(isKey ? keySubject : valueSubject).failure();
+            return ofOwn instanceof UndecodableException.NoAnswer ? new Decoded(null, ofOwn.getMessage()) : null;
         }
         try {
             return new Decoded(json(id, frame, payload), null);

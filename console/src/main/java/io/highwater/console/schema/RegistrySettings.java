@@ -116,8 +116,8 @@ public final class RegistrySettings {
 
     private Server server(String url, Map<String, String> login) {
         String form = "must be addresses such as https://HOST:PORT/PATH, with commas between them";
-        Matcher parts =
-                Pattern.compile("(https?://)(?:([^/]*)@)?([^/@?#][^@?#]*?)/*").matcher(url);
+        Matcher parts = Pattern.compile("(https?://)(?:([^/\\s]*)@)?([^/@?#][^@?#]*?)/*")
+                .matcher(url);
         refuseIf(!parts.matches(), "url", form);
         Map<String, String> headers = new HashMap<>(login);
         try {

@@ -204,6 +204,15 @@ class RecordDecoderTest {
     }
 
     @Test
+    void eightBytesAreNotCalledALongWithoutAnAnswerAboutTheirSubject() {
+        server.register(1, "t-value", "AVRO", ID);
+        server.on("/subjects/t-key/versions", exchange -> StandInRegistry.reply(exchange, 503, "{}"));
+
+        assertThat(text(decoder.decode(true, ByteBuffer.wrap(framed(2, "808002")), null, null)))
+                .contains("503");
+    }
+
+    @Test
     void plainKeysCauseNeitherFailuresNorLookupsOfSchemas() {
         server.register(1, "t-value", "AVRO", ID);
         Random random = new Random(1);

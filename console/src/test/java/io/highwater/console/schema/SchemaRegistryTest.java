@@ -131,6 +131,7 @@ class SchemaRegistryTest {
         "proxy.host, secret",
         "schema.registry.url, u:secret@127.0.0.1",
         "schema.registry.url, http://u:secret/x@127.0.0.1",
+        "schema.registry.url, http://u:secret x@127.0.0.1",
         "schema.registry.url, http://u:secret%@127.0.0.1",
         "schema.registry.url, http://127.0.0.1?key=secret"
     })
