@@ -88,7 +88,10 @@ class PreparedBrokersIT {
             second.awaitServing();
 
             try (Admin ofSecond = Admin.create(Map.of("bootstrap.servers", second.address()))) {
-                assertThat(ofSecond.listTopics().names().get()).containsExactlyInAnyOrder("orders", "single", "added");
+                // The client may ask the other broker, which can learn of the topic later.
+                await().untilAsserted(
+                                () -> assertThat(ofSecond.listTopics().names().get())
+                                        .containsExactlyInAnyOrder("orders", "single", "added"));
                 assertThat(ofSecond.describeAcls(AclBindingFilter.ANY).values().get())
                         .isEmpty();
             }

@@ -238,7 +238,9 @@ class ApplyIT {
         awaitMinimum("1");
         write(1);
         assertThat(export()).contains("replication.factor: 3", "min.insync.replicas: 2");
-        assertThat(succeed(file.formatted(3), "--dry-run")).contains("No differences.");
+        CommandRun meanwhile = apply("root", file.formatted(3), "--dry-run");
+        assertThat(meanwhile.out()).contains("still being changed", "No other differences.");
+        assertThat(meanwhile.exitCode()).isEqualTo(3);
 
         succeed(before);
         awaitMoves(0);

@@ -85,9 +85,9 @@ public final class Apply {
         if (options.dryRun() || (all.isEmpty() && all.underWay.isEmpty())) {
             out.println(
                     all.isEmpty()
-                            ? "No differences."
+                            ? (all.underWay.isEmpty() ? "No differences." : "No other differences.")
                             : DifferencesText.count(all.count(), "difference") + ". Nothing was changed.");
-            return all.isEmpty() ? 0 : DIFFERS;
+            return all.isEmpty() && all.underWay.isEmpty() ? 0 : DIFFERS;
         }
         try {
             return change(all);

@@ -12,7 +12,7 @@ record BrokerWait(boolean isNew, boolean isOnlyVoter, int voters) {
     /** Brokers that start together should all get partitions, also of topics with one replica. */
     static final long MAX_SPREAD_WAIT_MS = 10_000;
 
-    /** After this, the only controller believes that it is also the only broker. */
+    /** After this, the only controller, or a broker that is in use, believes that it is the only broker. */
     static final long MAX_ALONE_MS = 60_000;
 
     /** Whether the start fails without its topics. Otherwise a later start creates them. */
@@ -22,7 +22,9 @@ record BrokerWait(boolean isNew, boolean isOnlyVoter, int voters) {
 
     /** How many active brokers to wait for, if the largest replication factor is this. */
     int wanted(int factor, int registered, long waitedMs) {
-        if (factor == 0 || !mustFinish(registered) || (isOnlyVoter && registered <= 1 && waitedMs >= MAX_ALONE_MS)) {
+        if (factor == 0
+                || !mustFinish(registered)
+                || ((isOnlyVoter || !isNew) && registered <= 1 && waitedMs >= MAX_ALONE_MS)) {
             return 0;
         }
         return isNew && waitedMs < MAX_SPREAD_WAIT_MS ? Math.max(factor, Math.max(registered, voters)) : factor;

@@ -50,6 +50,8 @@ class FilePreparationTest {
                     .isEqualTo(factor);
             assertThat(new BrokerWait(true, true, 1).wanted(factor, 1, BrokerWait.MAX_ALONE_MS))
                     .isZero();
+            assertThat(new BrokerWait(false, false, 0).wanted(factor, 1, BrokerWait.MAX_ALONE_MS))
+                    .isZero();
         }
     }
 
