@@ -19,7 +19,7 @@ abstract class TransferCommand extends Command {
     private static final int DEFAULT_WAIT_SECONDS = 120;
 
     final ClusterOptions cluster = new ClusterOptions(this, ClusterOptions.LOCAL);
-    final Option<String> from = text("--from TIME", "leave out what has an earlier timestamp");
+    final Option<String> from = text("--from TIME", "begin at this time");
     final Option<String> until = text("--until TIME", "leave out what has a later timestamp");
     final Option<Boolean> dryRun = flag("--dry-run", "say what it would do, and change nothing");
     private final Option<Long> waitMs = option(

@@ -76,8 +76,9 @@ class CopyIT {
     @Test
     void aRangeMeansTheSameRecordsAsForConsume() {
         topics.cluster.createTopic(source, 2);
+        topics.write(List.of(record(source, 0, System.currentTimeMillis() - 3_600_000, null, "before --from")));
         topics.write(
-                anyRecords(new Random(1), 2, 400, 4_000),
+                anyRecords(new Random(1), 2, 399, 4_000),
                 Map.of("compression.type", "lz4", "batch.size", "100000", "linger.ms", "1000"));
         long nowMs = System.currentTimeMillis();
         String from = " --from " + Instant.ofEpochMilli(nowMs - 40_000);
