@@ -1,18 +1,14 @@
 package io.highwater.benchmark.commands;
 
 import static io.highwater.benchmark.commands.TimedScripts.quoted;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.sun.net.httpserver.HttpServer;
 import io.highwater.benchmark.commands.TimedScripts.Cost;
 import io.highwater.benchmark.load.MeasuredLoad;
 import io.highwater.benchmark.measure.Turn;
 import io.highwater.benchmark.nodes.MeasuredCluster;
 import io.highwater.benchmark.nodes.MeasuredTopic;
 import io.highwater.benchmark.nodes.Workspace;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
+import io.highwater.harness.StandInRegistry;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Random;
@@ -35,8 +31,9 @@ public final class DecodeLoad implements MeasuredLoad {
         Random random = new Random(0);
         topic = FilledTopic.of(cluster, PARTITIONS, records, number -> format.encode(random));
         output = cluster.scratch().resolve("decoded");
-        HttpServer registry = registry(format);
-        cluster.clients().alsoClose(() -> registry.stop(0));
+        StandInRegistry registry = new StandInRegistry();
+        registry.on("/schemas/ids/1", exchange -> StandInRegistry.reply(exchange, 200, format.answerOfRegistry()));
+        cluster.clients().alsoClose(registry::close);
         plain = String.join(
                 " ",
                 quoted(Workspace.javaTool("java")),
@@ -48,8 +45,7 @@ public final class DecodeLoad implements MeasuredLoad {
                 topic.name(),
                 format.name(),
                 Integer.toString(records));
-        consume = scripts.highwater("consume " + topic.name() + " --schema-registry http://127.0.0.1:"
-                + registry.getAddress().getPort());
+        consume = scripts.highwater("consume " + topic.name() + " --schema-registry " + registry.url());
     }
 
     @Override
@@ -71,18 +67,5 @@ public final class DecodeLoad implements MeasuredLoad {
                     lines.filter(line -> line.contains("customer")).count());
         }
         return cost;
-    }
-
-    /** Gives the one schema for any id. */
-    private static HttpServer registry(OrderFormat format) throws IOException {
-        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getByName("127.0.0.1"), 0), 0);
-        byte[] answer = format.answerOfRegistry().getBytes(UTF_8);
-        server.createContext("/schemas/ids/", exchange -> {
-            exchange.sendResponseHeaders(200, answer.length);
-            exchange.getResponseBody().write(answer);
-            exchange.close();
-        });
-        server.start();
-        return server;
     }
 }
