@@ -24,8 +24,8 @@ public final class PlainDecoder {
     public static void main(String[] arguments) throws IOException {
         OrderFormat format = OrderFormat.valueOf(arguments[2]);
         Map<String, Object> settings = Map.of("bootstrap.servers", arguments[0]);
-        try (var consumer = new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
-                Writer out = new BufferedWriter(new OutputStreamWriter(System.out, UTF_8))) {
+        Writer out = new BufferedWriter(new OutputStreamWriter(System.out, UTF_8));
+        try (var consumer = new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
             List<TopicPartition> partitions = consumer.partitionsFor(arguments[1]).stream()
                     .map(partition -> new TopicPartition(partition.topic(), partition.partition()))
                     .toList();
@@ -39,5 +39,6 @@ public final class PlainDecoder {
                 }
             }
         }
+        out.flush();
     }
 }
