@@ -311,12 +311,12 @@
     <jackson.version>2.23.1</jackson.version>
     <tcnative.version>2.0.87.Final</tcnative.version>
     <lz4.version>1.17.1</lz4.version>
-    <snappy.version>1.1.10.12</snappy.version>
+    <snappy.version>1.1.10.13</snappy.version>
     <zstd.version>1.6.0-3</zstd.version>
 
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>
-    <jspecify.version>1.0.0</jspecify.version>
+    <jspecify.version>1.0.1</jspecify.version>
     <micrometer.version>1.18.1</micrometer.version>
     <caffeine.version>3.3.1</caffeine.version>
     <!-- Also in LivePage, and for its types in .ci/linters/package.json. -->
@@ -324,14 +324,14 @@
     <avro.version>1.12.2</avro.version>
     <jose4j.version>0.9.7</jose4j.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
-    <aws-sdk.version>2.59.7</aws-sdk.version>
+    <aws-sdk.version>2.61.10</aws-sdk.version>
     <!-- The test kit is compiled with it, and runs with Spring 5 to 7. -->
-    <spring.version>6.2.0</spring.version>
+    <spring.version>6.2.19</spring.version>
     <junit.version>5.14.5</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.3.0</awaitility.version>
-    <archunit.version>1.5.0</archunit.version>
-    <asm.version>9.9.1</asm.version>
+    <awaitility.version>4.4.1</awaitility.version>
+    <archunit.version>1.5.1</archunit.version>
+    <asm.version>9.11.1</asm.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
 
     <!-- Tests that take more than about five seconds, or need more than a JDK; limits of speed; and tests of the simulations. -->
@@ -537,7 +537,7 @@
       <dependency>
         <groupId>com.google.re2j</groupId>
         <artifactId>re2j</artifactId>
-        <version>1.8</version>
+        <version>1.9</version>
       </dependency>
       <dependency>
         <groupId>com.yammer.metrics</groupId>
@@ -635,19 +635,19 @@
         </plugin>
         <plugin>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.4.2</version>
+          <version>3.5.1</version>
         </plugin>
         <plugin>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-javadoc-plugin</artifactId>
@@ -657,7 +657,7 @@
           <!-- Writes the version into installed poms. Published ones also lose their parent, so that their users load less. -->
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>flatten-maven-plugin</artifactId>
-          <version>1.7.3</version>
+          <version>1.10.2</version>
           <configuration>
             <outputDirectory>${project.build.directory}</outputDirectory>
             <flattenMode>resolveCiFriendliesOnly</flattenMode>
@@ -673,11 +673,11 @@
         </plugin>
         <plugin>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.8.1</version>
+          <version>3.11.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.5.5</version>
+          <version>3.7.0</version>
         </plugin>
       </plugins>
     </pluginManagement>
@@ -688,7 +688,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.6.2</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <id>toolchain</id>
@@ -696,7 +696,7 @@
             <configuration>
               <rules>
                 <requireJavaVersion><version>[17,)</version></requireJavaVersion>
-                <requireMavenVersion><version>[3.8,)</version></requireMavenVersion>
+                <requireMavenVersion><version>[3.10,)</version></requireMavenVersion>
               </rules>
             </configuration>
           </execution>
@@ -704,7 +704,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.14.0</version>
+        <version>3.16.0</version>
         <configuration>
           <proc>none</proc>
           <showWarnings>true</showWarnings>
@@ -718,7 +718,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.5.5</version>
+        <version>3.7.0</version>
         <configuration>
           <argLine>${test.jvm} @{coverage.agent}</argLine>
           <trimStackTrace>false</trimStackTrace>
@@ -728,7 +728,7 @@
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.5.0</version>
+        <version>3.12.0</version>
         <configuration>
           <java>
             <palantirJavaFormat>

@@ -81,7 +81,7 @@
           <plugin>
             <!-- Only copies the jars, to WEB-INF/lib. The dependency plugin would download far more to do that. -->
             <artifactId>maven-war-plugin</artifactId>
-            <version>3.4.0</version>
+            <version>3.5.1</version>
             <executions>
               <execution>
                 <id>dist</id>

@@ -60,7 +60,7 @@
     <dependency>
       <groupId>commons-validator</groupId>
       <artifactId>commons-validator</artifactId>
-      <version>1.10.1</version>
+      <version>1.11.0</version>
       <exclusions>
         <exclusion>
           <groupId>*</groupId>

@@ -27,7 +27,7 @@ maven() {
         fail "Maven failed: $(grep -m 1 '^\[ERROR\]' "$cache/maven.log")"
 }
 
-dependency_plugin=org.apache.maven.plugins:maven-dependency-plugin:3.8.1
+dependency_plugin=org.apache.maven.plugins:maven-dependency-plugin:3.11.0
 
 # Downloads one file, and prints its path.
 artifact() { # GROUP:ARTIFACT:VERSION:TYPE:CLASSIFIER

@@ -8,9 +8,9 @@ repositories {
 }
 
 dependencies {
-    implementation("org.apache.kafka:kafka-clients:4.3.0")
+    implementation("org.apache.kafka:kafka-clients:4.4.0")
     testImplementation("io.highwater:highwater-testkit:0.10.0")
-    testImplementation("org.junit.jupiter:junit-jupiter:5.14.5")
+    testImplementation("org.junit.jupiter:junit-jupiter:6.1.3")
     testRuntimeOnly("org.junit.platform:junit-platform-launcher")
 }
 

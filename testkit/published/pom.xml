@@ -257,7 +257,7 @@
       <plugin>
         <!-- After the shading. A class under a library's own name could replace that of the application under test. -->
         <artifactId>maven-antrun-plugin</artifactId>
-        <version>3.1.0</version>
+        <version>3.2.0</version>
         <executions>
           <execution>
             <id>all-relocated</id>
