@@ -92,21 +92,21 @@ install_librdkafka() {
 }
 
 install_kafkajs() {
-    need npm
+    install_node
     (cd samples/node && npm ci --no-audit --no-fund --silent)
 }
 
-# Debian 12 has version 18, which is too old for Playwright.
-install_node_20() {
-    { has npm && node -e 'process.exit(parseInt(process.versions.node) < 20 ? 1 : 0)'; } || from_conda_forge node 'nodejs>=20'
+# Debian's is older.
+install_node() {
+    { has npm && node -e 'process.exit(parseInt(process.versions.node) < 26 ? 1 : 0)'; } || from_conda_forge node 'nodejs>=26'
 }
 
 # Stays off the PATH, because all else runs on the JDK that is there.
-install_java_25() {
+install_java_17() {
     local PATH=$PATH
-    if [ -z "${JAVA25_HOME:-}" ]; then
-        from_conda_forge java openjdk=25
-        export JAVA25_HOME=$scratch/java/lib/jvm
+    if [ -z "${JAVA17_HOME:-}" ]; then
+        from_conda_forge java openjdk=17
+        export JAVA17_HOME=$scratch/java/lib/jvm
     fi
 }
 
@@ -168,22 +168,22 @@ install_kubernetes() {
 
 install_for() { # STAGE
     case $1 in
-        lint) need shellcheck npm; install_python ;;
+        lint) need shellcheck; install_node; install_python ;;
         long | soak)
             need kcat jq openssl ip kadmin.local
             unpack_prometheus; install_seaweedfs; install_python; install_librdkafka; install_kafkajs; install_helm
             ;;
         browser | sweeps) need chromium ;;
-        dashboards) need chromium; install_node_20; unpack_prometheus ;;
-        samples) need kcat curl npm; install_python ;;
+        dashboards) need chromium; install_node; unpack_prometheus ;;
+        samples) need kcat curl; install_node; install_python ;;
         release)
-            need kcat jq openssl ip npm skopeo gpg curl zip unzip
-            install_registry_and_helm; unpack_docker; install_kubernetes
+            need kcat jq openssl ip skopeo gpg curl zip unzip
+            install_node; install_registry_and_helm; unpack_docker; install_kubernetes
             ;;
         upgrade | takeover | measure) need kcat openssl ;;
-        foreign) need kcat jq curl npm; install_java_25 ;;
+        foreign) need kcat jq curl; install_node ;;
         windows) need wine kcat; install_windows_jdk ;;
-        java-25) install_java_25 ;;
+        java-17) install_java_17 ;;
         all-samples) install_for release; install_gradle ;;
         all-packages)
             install_for release

@@ -14,12 +14,12 @@
     <dependency>
       <groupId>com.google.errorprone</groupId>
       <artifactId>error_prone_core</artifactId>
-      <version>2.42.0</version>
+      <version>2.54.0</version>
     </dependency>
     <dependency>
       <groupId>com.uber.nullaway</groupId>
       <artifactId>nullaway</artifactId>
-      <version>0.13.7</version>
+      <version>0.14.4</version>
     </dependency>
   </dependencies>
 
@@ -27,7 +27,7 @@
     <plugins>
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
-        <version>3.8.1</version>
+        <version>3.11.0</version>
       </plugin>
     </plugins>
   </build>

@@ -46,7 +46,7 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 21
+          java-version: 25
           cache: maven
       - run: ./bin/highwater${{ matrix.suffix }} cluster up 3
       - run: ./bin/highwater${{ matrix.suffix }} cluster down

@@ -20,7 +20,7 @@ jobs:
       fail-fast: false
       matrix:
         stage: [all-lint, all-samples, all-packages, dashboards, sweeps, mutation, older-kafka, applications,
-                takeover, upgrade, foreign, coverage, measure, fuzz, soak, lifecycle, java-25, windows]
+                takeover, upgrade, foreign, coverage, measure, fuzz, soak, lifecycle, java-17, windows]
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
       - uses: actions/checkout@v7

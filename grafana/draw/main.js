@@ -23,7 +23,7 @@ const MOMENTS = {
 const HELP = `grafana/draw/run [OPTION]...
 
 Record a cluster with Prometheus, draw the dashboards in Chromium, save pictures, and check what a reader would see.
-Needs Node.js 20 or later, npm, prometheus and chromium. A recording takes about four minutes.
+Needs Node.js 26, npm, prometheus and chromium. A recording takes about four minutes.
 
   --recording NAME    demo (default), with the moments ${MOMENTS.demo.join(", ")}
                       topics, which has 46 topics: ${MOMENTS.topics.join(", ")}

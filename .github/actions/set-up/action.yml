@@ -6,7 +6,7 @@ runs:
     - shell: bash
       run: |
         git config --system --add safe.directory "$GITHUB_WORKSPACE"
-        apt-get install -y --no-install-recommends bzip2 curl openjdk-17-jdk-headless procps python3 unzip xz-utils
+        apt-get install -y --no-install-recommends bzip2 curl procps python3 unzip xz-utils
     # The runner sets HOME, but Maven keeps its files in the home of the password file.
     - shell: bash
       run: |
@@ -24,9 +24,13 @@ runs:
           echo "$process" > job/cgroup.procs || [ ! -e "/proc/$process" ]
         done
         sed -E 's/[^ ]+/+&/g' cgroup.controllers > cgroup.subtree_control
+    - uses: actions/setup-java@v5
+      with:
+        distribution: temurin
+        java-version: 25
     - uses: actions/setup-node@v7
       with:
-        node-version: 20
+        node-version: 26
     - uses: mamba-org/setup-micromamba@v3
       with:
         init-shell: none
