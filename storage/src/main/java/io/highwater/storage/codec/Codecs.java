@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * <p>Without a codec, produce requests, searches by timestamp and pushes of client metrics that need it get
  * UNKNOWN_SERVER_ERROR, such logs are not compacted, and a coordinator does not load such state. A replica with such
  * batches in the formats before Kafka 0.11 is offline, a dead letter has only its headers, and {@code verify} reports
- * the log as unchecked. Without its native library, lz4 runs in Java, which is slower.
+ * the log as unchecked. Without its native library, lz4 or snappy runs in Java, which is slower.
  */
 public final class Codecs {
     private static final Logger LOG = LoggerFactory.getLogger(Codecs.class);

@@ -14,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The codecs that have no version in Java, as lz4 has. Their jars unpack a native library at first use. A program that
+ * The codecs whose jars unpack a native library at first use, and may have no version in Java. A program that
  * embeds a node shares these jars, maybe in other versions. So they are called by reflection, no system property stays
  * changed, and a failed attempt initializes none of the classes that compress: such a class would fail for ever.
  */

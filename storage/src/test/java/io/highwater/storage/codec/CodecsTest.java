@@ -29,8 +29,8 @@ class CodecsTest {
     @Test
     void withoutAnyFolderTheStartKnowsWhichCodecsFailAndWhy() throws Exception {
         assertThat(start(directory.resolve("file/own")))
-                .contains("cannot load the codec snappy: java.", "cannot load the codec zstd: java.", "java.io.tmpdir")
-                .doesNotContain("codec lz4", "codec gzip");
+                .contains("cannot load the codec zstd: java.", "java.io.tmpdir")
+                .doesNotContain("codec snappy", "codec lz4", "codec gzip");
     }
 
     private String start(Path own) throws Exception {

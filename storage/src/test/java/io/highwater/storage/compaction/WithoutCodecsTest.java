@@ -29,6 +29,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Uses good batches in a class loader that finds no native libraries. */
 class WithoutCodecsTest {
+    /** With false, snappy has no version in Java, as in the older jars of a program that embeds a node. */
+    private static final String SNAPPY_IN_JAVA = "org.xerial.snappy.purejava";
+
     private static URLClassLoader withoutCodecs;
 
     @TempDir
@@ -36,6 +39,7 @@ class WithoutCodecsTest {
 
     @BeforeAll
     static void hideTheLibraries() throws IOException {
+        System.setProperty(SNAPPY_IN_JAVA, "false");
         List<URL> path = new ArrayList<>();
         for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
             path.add(Path.of(entry).toUri().toURL());
@@ -50,6 +54,7 @@ class WithoutCodecsTest {
 
     @AfterAll
     static void close() throws IOException {
+        System.clearProperty(SNAPPY_IN_JAVA);
         withoutCodecs.close();
     }
 
