@@ -46,9 +46,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -415,6 +417,12 @@ class ArchitectureTest {
                 .resideOutsideOfPackage(ROOT + "tiering.store")
                 .should()
                 .callCodeUnitWhere(DescribedPredicate.describe("makes threads", ArchitectureTest::makesThreads)));
+    }
+
+    /** With two cores, the common pool of Java 25 has one thread, and any task of a test or an application can hold it. */
+    @Test
+    void noDelayedTaskWaitsForTheCommonPool() {
+        check(noClasses().should().callMethod(CompletableFuture.class, "delayedExecutor", long.class, TimeUnit.class));
     }
 
     /** Asks the JVM for supertypes, because the classes of libraries are not imported. */

@@ -36,7 +36,7 @@ final class BlockedElections implements MetadataPublisher {
     private static final int MAX_ELECTIONS = 1_000;
 
     /** The metadata show the result of an election by then, or the election is repeated. */
-    private static final Executor AFTER_PAUSE = CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS);
+    private static final Executor AFTER_PAUSE = CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Runnable::run);
 
     private final int nodeId;
     private final Function<List<TopicPartition>, CompletionStage<Void>> election;

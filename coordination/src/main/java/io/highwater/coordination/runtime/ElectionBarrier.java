@@ -38,7 +38,7 @@ final class ElectionBarrier {
         if (open++ == 0) {
             int thisHold = ++hold;
             holding = true;
-            CompletableFuture.delayedExecutor(longestHoldMs, TimeUnit.MILLISECONDS)
+            CompletableFuture.delayedExecutor(longestHoldMs, TimeUnit.MILLISECONDS, Runnable::run)
                     .execute(() -> giveUp(thisHold));
         }
     }

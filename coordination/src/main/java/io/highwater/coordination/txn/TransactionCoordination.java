@@ -83,6 +83,7 @@ public final class TransactionCoordination extends ShardCoordinator<TransactionS
     private final DoubtedLogs inDoubt;
     private final SearchThread patterns = new SearchThread("transaction-coordinator-patterns");
     private final SearchThread searches = new SearchThread("transaction-coordinator-outcomes");
+    private final MarkerRetries markerRetries = new MarkerRetries();
     private final Supplier<TransactionVersion> clusterVersion;
 
     /** The latest one of each partition; empty if another broker leads it now. */
@@ -143,7 +144,7 @@ public final class TransactionCoordination extends ShardCoordinator<TransactionS
                 markers,
                 () -> leaderEpoch(partition),
                 this::complete,
-                CompletableFuture.delayedExecutor(MARKER_RETRY_MS, TimeUnit.MILLISECONDS));
+                CompletableFuture.delayedExecutor(MARKER_RETRY_MS, TimeUnit.MILLISECONDS, markerRetries));
         senders.put(partition, sender);
         return new TransactionShard(context, settings, clusterVersion, producerIds, sender, inDoubt, fencing);
     }
@@ -182,6 +183,7 @@ public final class TransactionCoordination extends ShardCoordinator<TransactionS
     public void close() {
         patterns.close();
         searches.close();
+        markerRetries.close();
         super.close();
     }
 
