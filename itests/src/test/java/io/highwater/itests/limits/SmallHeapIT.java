@@ -7,8 +7,10 @@ import static org.awaitility.Awaitility.await;
 import io.highwater.itests.rig.Clients;
 import io.highwater.itests.rig.NodeProcess;
 import io.highwater.itests.rig.ProcessCluster;
+import io.highwater.itests.rig.Program;
 import io.highwater.itests.share.ShareGroups;
 import java.io.DataInputStream;
+import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -20,6 +22,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -63,6 +67,16 @@ class SmallHeapIT {
                 .settings("offsets.topic.replication.factor=1", "highwater.state.max.bytes=1000000000")
                 .build()
                 .node(1);
+        node.install(Program.HIGHWATER, withoutLibrariesOfTests());
+    }
+
+    /** The directories of their jars would take 2 MiB of the heap, which no real node loses. */
+    private static String withoutLibrariesOfTests() {
+        return Stream.of(Program.HIGHWATER.classPath().split(File.pathSeparator, -1))
+                .filter(entry -> !new File(entry)
+                        .getName()
+                        .matches("(byte-buddy|bc(prov|pkix|util)|assertj|junit|kafka-streams)-.*"))
+                .collect(Collectors.joining(File.pathSeparator));
     }
 
     @AfterEach
