@@ -1,11 +1,9 @@
 package io.highwater.broker.inspection.journal;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.common.TopicPartition;
 
 /**
  * The first {@link OffsetAnswer}s of each connection, until the coordinator's regular check has made an event of them.
@@ -18,18 +16,18 @@ public final class OffsetAnswers {
     static final int MAX_CONNECTIONS = 32;
     public static final long KEPT_MS = 60_000;
 
-    /** The oldest first. */
-    private final Map<String, Map<TopicPartition, List<OffsetAnswer>>> byConnection = new LinkedHashMap<>();
+    /** The oldest connection first. The answers about one partition stand together. */
+    private final Map<String, List<OffsetAnswer>> byConnection = new LinkedHashMap<>();
 
     /** Does nothing if the connection has had such an answer lately. */
     public synchronized void add(String connection, OffsetAnswer answer) {
-        var partitions = byConnection.computeIfAbsent(connection, id -> new HashMap<>());
-        TopicPartition partition = new TopicPartition(answer.topic(), answer.partition());
-        if (partitions.size() < MAX_PARTITIONS || partitions.containsKey(partition)) {
-            List<OffsetAnswer> kept = partitions.computeIfAbsent(partition, absent -> new ArrayList<>(1));
-            if (kept.stream().noneMatch(each -> each.kind().equals(answer.kind()))) {
-                kept.add(answer);
-            }
+        List<OffsetAnswer> kept = byConnection.computeIfAbsent(connection, id -> new ArrayList<>(1));
+        int last = kept.size() - 1;
+        while (last >= 0 && !isOfSamePartition(kept.get(last), answer)) {
+            last--;
+        }
+        if (last < 0 ? partitionCount(kept) < MAX_PARTITIONS : kept.stream().noneMatch(each -> isLike(each, answer))) {
+            kept.add(last < 0 ? kept.size() : last + 1, answer);
         }
         if (byConnection.size() > MAX_CONNECTIONS) {
             byConnection.remove(byConnection.keySet().iterator().next());
@@ -39,13 +37,30 @@ public final class OffsetAnswers {
     /** Also forgets the older ones. */
     public synchronized List<OffsetAnswer> recent(long nowWallMs) {
         List<OffsetAnswer> all = new ArrayList<>();
-        for (var partitions : byConnection.values()) {
-            partitions
-                    .values()
-                    .removeIf(kept -> Math.abs(nowWallMs - kept.get(0).wallMs()) > KEPT_MS);
-            partitions.values().forEach(all::addAll);
+        for (List<OffsetAnswer> kept : byConnection.values()) {
+            List<OffsetAnswer> old = kept.stream()
+                    .filter(each -> Math.abs(nowWallMs - each.wallMs()) > KEPT_MS)
+                    .toList();
+            kept.removeIf(each -> old.stream().anyMatch(first -> isOfSamePartition(first, each)));
+            all.addAll(kept);
         }
-        byConnection.values().removeIf(Map::isEmpty);
+        byConnection.values().removeIf(List::isEmpty);
         return all;
+    }
+
+    private static int partitionCount(List<OffsetAnswer> kept) {
+        int count = 0;
+        for (int at = 0; at < kept.size(); at++) {
+            count += at > 0 && isOfSamePartition(kept.get(at - 1), kept.get(at)) ? 0 : 1;
+        }
+        return count;
+    }
+
+    private static boolean isLike(OffsetAnswer one, OffsetAnswer other) {
+        return isOfSamePartition(one, other) && one.kind().equals(other.kind());
+    }
+
+    private static boolean isOfSamePartition(OffsetAnswer one, OffsetAnswer other) {
+        return one.partition() == other.partition() && one.topic().equals(other.topic());
     }
 }
