@@ -183,7 +183,10 @@ class ClientFilesIT {
             if (each.cause() == null) {
                 assertThat(run.out()).as("%s: %s", command, run.err()).contains(reached);
             } else {
-                assertThat(run.out() + run.err()).as(command).contains(each.cause());
+                // The first connection to that node works, and can already show that the topic is missing.
+                boolean mayMissTopic = each.node().equals("misadvertised") && command.equals("consume lines");
+                String alsoTrue = mayMissTopic ? "there is no topic lines" : each.cause();
+                assertThat(run.out() + run.err()).as(command).containsAnyOf(each.cause(), alsoTrue);
                 assertThat(run.err()).as("%s prints no stack trace", command).doesNotContain("\tat ");
                 assertThat(run.exitCode()).as(command).isIn(1, 3);
             }
