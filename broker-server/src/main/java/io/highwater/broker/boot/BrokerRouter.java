@@ -127,6 +127,7 @@ final class BrokerRouter {
                 .addTo(routes);
         new CommitWatch(node.metrics().traffic().commits()).addTo(routes);
         new TopicChangeWatch(node.metrics().traffic().topicChanges(), controlPlane::image).addTo(routes);
+        ClusterApis.encodeLargeResponses(routes, node.network().longWork());
         return routes.build(node.versions());
     }
 

@@ -133,14 +133,11 @@ class ExportIT {
 
     @Test
     void aThousandTopicsComeBack() throws Exception {
-        for (int first = 0; first < 1_000; first += 250) {
-            admin.createTopics(IntStream.range(first, first + 250)
-                            .mapToObj(
-                                    at -> new NewTopic("t" + at, 1, (short) 1).configs(Map.of("retention.ms", "" + at)))
-                            .toList())
-                    .all()
-                    .get();
-        }
+        admin.createTopics(IntStream.range(0, 1_000)
+                        .mapToObj(at -> new NewTopic("t" + at, 1, (short) 1).configs(Map.of("retention.ms", "" + at)))
+                        .toList())
+                .all()
+                .get();
 
         assertThat(assertRoundTrip()).contains("  t999:\n", "retention.ms: 999\n");
     }
