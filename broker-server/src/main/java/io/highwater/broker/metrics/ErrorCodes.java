@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ErrorCodes {
     private static final Set<String> FIELDS = Set.of("errorCode", "partitionErrorCode");
+    private static final Object[] NO_ARGUMENTS = {};
 
     /** Their own error code is not in every version, so NONE does not count if their elements have codes. */
     private static final Set<Class<?>> WITH_ELEMENTS_INSTEAD =
@@ -44,10 +45,33 @@ final class ErrorCodes {
     /** Read the fields, each a message or a collection of messages, that have codes in them. */
     private final List<Method> deeper = new ArrayList<>();
 
+    /** For the messages in each of those fields. */
+    private final List<ErrorCodes> ofDeeper = new ArrayList<>();
+
     /** Receives the codes. */
     @FunctionalInterface
     interface Sink {
-        void take(short code);
+        void take(short code, int times);
+    }
+
+    /** Sums up the codes NONE of one response, because a sink's counter costs more than reading a code. */
+    private static final class Tally {
+        private final Sink sink;
+        int successes;
+        boolean hasError;
+
+        Tally(Sink sink) {
+            this.sink = sink;
+        }
+
+        void add(short code) {
+            if (code == 0) {
+                successes++;
+            } else {
+                hasError = true;
+                sink.take(code, 1);
+            }
+        }
     }
 
     private ErrorCodes(Class<?> type) {
@@ -62,6 +86,7 @@ final class ErrorCodes {
                 Class<?> message = messageIn(field);
                 if (message != null && areIn(message)) {
                     deeper.add(getter(type, field));
+                    ofDeeper.add(OF_CLASS.get(message));
                 }
             }
         }
@@ -107,92 +132,88 @@ final class ErrorCodes {
 
     private static Method getter(Class<?> type, Field field) {
         try {
-            return type.getMethod(field.getName());
+            Method getter = type.getMethod(field.getName());
+            getter.setAccessible(true); // or each call checks its caller
+            return getter;
         } catch (NoSuchMethodException e) {
             throw new IllegalStateException("messages have a getter for each field", e);
         }
     }
 
-    /** Passes on all codes in the response. Returns whether one of them is an error. */
+    /** Passes on all codes in the response, and NONE last. Returns whether one of them is an error. */
     static boolean of(ApiMessage answer, Sink sink) {
-        if (answer instanceof ProduceResponseData produce) {
-            return ofProduce(produce, sink);
-        } else if (answer instanceof FetchResponseData fetch) {
-            return ofFetch(fetch, sink);
-        } else if (answer instanceof MetadataResponseData metadata) {
-            return ofMetadata(metadata, sink);
-        } else if (answer instanceof PreEncodedMessage written) {
-            return of(written.message(), sink);
+        ApiMessage message = answer instanceof PreEncodedMessage written ? written.message() : answer;
+        Tally tally = new Tally(sink);
+        if (message instanceof ProduceResponseData produce) {
+            ofProduce(produce, tally);
+        } else if (message instanceof FetchResponseData fetch) {
+            ofFetch(fetch, tally);
+        } else if (message instanceof MetadataResponseData metadata) {
+            ofMetadata(metadata, tally);
+        } else {
+            OF_CLASS.get(message.getClass()).tell(message, tally);
         }
-        return OF_CLASS.get(answer.getClass()).tell(answer, sink);
+        if (tally.successes > 0) {
+            sink.take(Errors.NONE.code(), tally.successes);
+        }
+        return tally.hasError;
     }
 
-    private static boolean isError(short code, Sink sink) {
-        sink.take(code);
-        return code != 0;
-    }
-
-    private static boolean ofProduce(ProduceResponseData produce, Sink sink) {
-        boolean any = false;
+    private static void ofProduce(ProduceResponseData produce, Tally tally) {
         for (ProduceResponseData.TopicProduceResponse topic : produce.responses()) {
             List<ProduceResponseData.PartitionProduceResponse> partitions = topic.partitionResponses();
             for (int i = 0; i < partitions.size(); i++) {
-                any |= isError(partitions.get(i).errorCode(), sink);
+                tally.add(partitions.get(i).errorCode());
             }
         }
-        return any;
     }
 
-    private static boolean ofFetch(FetchResponseData fetch, Sink sink) {
-        boolean any = isError(fetch.errorCode(), sink);
+    private static void ofFetch(FetchResponseData fetch, Tally tally) {
+        tally.add(fetch.errorCode());
         List<FetchResponseData.FetchableTopicResponse> topics = fetch.responses();
         for (int i = 0; i < topics.size(); i++) {
             List<FetchResponseData.PartitionData> partitions = topics.get(i).partitions();
             for (int j = 0; j < partitions.size(); j++) {
-                any |= isError(partitions.get(j).errorCode(), sink);
+                tally.add(partitions.get(j).errorCode());
             }
         }
-        return any;
     }
 
-    private static boolean ofMetadata(MetadataResponseData metadata, Sink sink) {
-        boolean any = false;
+    private static void ofMetadata(MetadataResponseData metadata, Tally tally) {
         for (MetadataResponseData.MetadataResponseTopic topic : metadata.topics()) {
             List<MetadataResponseData.MetadataResponsePartition> partitions = topic.partitions();
             for (int i = 0; i < partitions.size(); i++) {
-                any |= isError(partitions.get(i).errorCode(), sink);
+                tally.add(partitions.get(i).errorCode());
             }
-            any |= isError(topic.errorCode(), sink);
+            tally.add(topic.errorCode());
         }
         if (metadata.errorCode() != Errors.NONE.code() || metadata.topics().isEmpty()) {
-            any |= isError(metadata.errorCode(), sink);
+            tally.add(metadata.errorCode());
         }
-        return any;
     }
 
-    private boolean tell(Object message, Sink sink) {
+    private void tell(Object message, Tally tally) {
         try {
-            boolean any = false;
             boolean hasElements = false;
-            for (Method field : deeper) {
-                Object value = field.invoke(message);
+            for (int i = 0; i < deeper.size(); i++) {
+                Object value = deeper.get(i).invoke(message, NO_ARGUMENTS);
+                ErrorCodes inner = ofDeeper.get(i);
                 if (value instanceof Collection<?> messages) {
                     for (Object each : messages) {
-                        any |= OF_CLASS.get(each.getClass()).tell(each, sink);
+                        inner.tell(each, tally);
                         hasElements = true;
                     }
                 } else if (value != null) {
-                    any |= OF_CLASS.get(value.getClass()).tell(value, sink);
+                    inner.tell(value, tally);
                     hasElements = true;
                 }
             }
             if (own != null) {
-                short code = (Short) own.invoke(message);
+                short code = (Short) own.invoke(message, NO_ARGUMENTS);
                 if (code != Errors.NONE.code() || !hasElements || !WITH_ELEMENTS_INSTEAD.contains(message.getClass())) {
-                    any |= isError(code, sink);
+                    tally.add(code);
                 }
             }
-            return any;
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("the getters of messages are public", e);
         }

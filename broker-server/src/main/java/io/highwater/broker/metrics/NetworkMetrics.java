@@ -177,7 +177,7 @@ public final class NetworkMetrics implements SeriesSource, MeterBinder {
 
     /** A request has failed, and there is no response for it. */
     public void unanswered(ApiKeys api, Errors error) {
-        countsAt(api.id).take(error.code());
+        countsAt(api.id).take(error.code(), 1);
     }
 
     private static int secondPlace(ApiKeys api, short version, ApiMessage body) {

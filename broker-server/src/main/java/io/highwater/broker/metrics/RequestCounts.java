@@ -38,7 +38,7 @@ final class RequestCounts implements ErrorCodes.Sink {
 
     void received(short version, int sizeBytes) {
         times.received(sizeBytes);
-        increment(byVersion, version >= 0 && version < OTHER_VERSIONS ? version : OTHER_VERSIONS);
+        add(byVersion, version >= 0 && version < OTHER_VERSIONS ? version : OTHER_VERSIONS, 1);
     }
 
     void answered(AnsweredRequest request, long writtenNanos) {
@@ -54,9 +54,9 @@ final class RequestCounts implements ErrorCodes.Sink {
 
     /** Counts an error code; unknown ones as UNKNOWN_SERVER_ERROR. */
     @Override
-    public void take(short code) {
+    public void take(short code, int times) {
         int place = code >= LOWEST_CODE && code <= HIGHEST_CODE ? code - LOWEST_CODE : 0;
-        boolean first = increment(byError, place);
+        boolean first = add(byError, place, times);
         MeterRegistry present = first ? registry : null;
         if (present != null) {
             bindError(place, present);
@@ -64,14 +64,14 @@ final class RequestCounts implements ErrorCodes.Sink {
     }
 
     /** Returns whether it is the first one for this counter. */
-    private static boolean increment(AtomicReferenceArray<@Nullable LongAdder> counters, int place) {
+    private static boolean add(AtomicReferenceArray<@Nullable LongAdder> counters, int place, int times) {
         LongAdder counter = counters.get(place);
         if (counter != null) {
-            counter.increment();
+            counter.add(times);
             return false;
         }
         boolean first = counters.compareAndSet(place, null, new LongAdder());
-        increment(counters, place);
+        add(counters, place, times);
         return first;
     }
 

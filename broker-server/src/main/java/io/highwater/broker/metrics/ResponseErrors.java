@@ -111,7 +111,8 @@ public final class ResponseErrors {
     /** Whether it has such an error. Far cheaper than {@link #of}, and without reflection for records and metadata. */
     public static boolean hasAny(ApiMessage response, Predicate<Errors> wanted) {
         boolean[] isFound = {false};
-        ErrorCodes.of(response, code -> isFound[0] = isFound[0] || (code != 0 && wanted.test(Errors.forCode(code))));
+        ErrorCodes.of(
+                response, (code, times) -> isFound[0] = isFound[0] || (code != 0 && wanted.test(Errors.forCode(code))));
         return isFound[0];
     }
 

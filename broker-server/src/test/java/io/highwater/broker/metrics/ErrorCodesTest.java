@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.highwater.wire.api.ApiSupport;
 import io.highwater.wire.api.ListenerRole;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
@@ -14,6 +15,9 @@ import org.apache.kafka.common.message.HeartbeatResponseData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
+import org.apache.kafka.common.message.OffsetCommitResponseData;
+import org.apache.kafka.common.message.OffsetCommitResponseData.OffsetCommitResponsePartition;
+import org.apache.kafka.common.message.OffsetCommitResponseData.OffsetCommitResponseTopic;
 import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -84,7 +88,7 @@ class ErrorCodesTest {
                                 .setErrorCode(Errors.OFFSET_OUT_OF_RANGE.code())))));
 
         assertThat(errors(produced)).containsExactly(Errors.CORRUPT_MESSAGE);
-        assertThat(errors(fetched)).containsExactly(Errors.NONE, Errors.OFFSET_OUT_OF_RANGE);
+        assertThat(errors(fetched)).containsExactlyInAnyOrder(Errors.NONE, Errors.OFFSET_OUT_OF_RANGE);
     }
 
     @ParameterizedTest
@@ -97,9 +101,21 @@ class ErrorCodesTest {
         return new MetadataResponsePartition().setErrorCode(error.code());
     }
 
+    @Test
+    void eachSuccessCountsAlthoughTheSinkIsCalledOnce() {
+        OffsetCommitResponseTopic topic = new OffsetCommitResponseTopic()
+                .setPartitions(Collections.nCopies(3, new OffsetCommitResponsePartition()));
+        List<Integer> calls = new ArrayList<>();
+
+        ErrorCodes.of(
+                new OffsetCommitResponseData().setTopics(List.of(topic, topic)), (code, times) -> calls.add(times));
+
+        assertThat(calls).containsExactly(6);
+    }
+
     private static List<Errors> errors(ApiMessage answer) {
         List<Errors> errors = new ArrayList<>();
-        ErrorCodes.of(answer, code -> errors.add(Errors.forCode(code)));
+        ErrorCodes.of(answer, (code, times) -> errors.addAll(Collections.nCopies(times, Errors.forCode(code))));
         return errors;
     }
 }

@@ -41,14 +41,16 @@ class ResponseErrorsTest {
         ApiMessage response = api.messageType.newResponse();
         List<Object> places = new ArrayList<>();
         fill(response, places);
-        assertThat(ErrorCodes.of(response, code -> {})).isFalse();
+        assertThat(ErrorCodes.of(response, (code, times) -> {})).isFalse();
 
         for (Object place : places) {
             Method getter =
                     Objects.requireNonNull(ErrorCodes.ofClass(place.getClass()).own());
             field(place, getter).setShort(place, ERROR.code());
 
-            assertThat(ErrorCodes.of(response, code -> {})).as("%s", response).isTrue();
+            assertThat(ErrorCodes.of(response, (code, times) -> {}))
+                    .as("%s", response)
+                    .isTrue();
             assertThat(ResponseErrors.of(api.messageType.newRequest(), response).keySet())
                     .extracting(Found::error)
                     .containsExactly(ERROR);

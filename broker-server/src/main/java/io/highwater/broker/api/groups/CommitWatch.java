@@ -1,6 +1,7 @@
 package io.highwater.broker.api.groups;
 
 import io.highwater.broker.api.ApiRequest;
+import io.highwater.broker.api.CommitErrors;
 import io.highwater.broker.api.RequestRouter;
 import io.highwater.broker.inspection.journal.ClientAct;
 import io.highwater.broker.inspection.journal.RecentCommits;
@@ -25,9 +26,7 @@ public record CommitWatch(RecentCommits commits) {
     }
 
     private void onResponse(ApiRequest request, @Nullable ApiMessage response) {
-        if (response instanceof OffsetCommitResponseData plain
-                && plain.topics().stream()
-                        .allMatch(topic -> topic.partitions().stream().allMatch(each -> each.errorCode() == 0))) {
+        if (response instanceof OffsetCommitResponseData plain && !CommitErrors.isInAnyPartition(plain)) {
             onCommit((OffsetCommitRequestData) request.body(), request.act());
         } else if (response instanceof TxnOffsetCommitResponseData pending
                 && pending.topics().stream()

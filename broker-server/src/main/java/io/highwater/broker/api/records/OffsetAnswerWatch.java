@@ -1,6 +1,7 @@
 package io.highwater.broker.api.records;
 
 import io.highwater.broker.api.ApiRequest;
+import io.highwater.broker.api.CommitErrors;
 import io.highwater.broker.api.RequestRouter;
 import io.highwater.broker.inspection.journal.OffsetAnswer;
 import io.highwater.broker.inspection.journal.OffsetAnswers;
@@ -11,6 +12,7 @@ import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.controlplane.TopicView;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -52,7 +54,6 @@ public record OffsetAnswerWatch(OffsetAnswers answers, Partitions partitions, Su
                     ? ((OffsetFetchRequestData) request.body()).groupId()
                     : fetched.groups().get(0).groupId();
             withoutCommit(fetched)
-                    .limit(OffsetAnswers.MAX_PARTITIONS)
                     .forEach(each -> answers.add(
                             request.client().connectionId(),
                             new OffsetAnswer(
@@ -69,10 +70,7 @@ public record OffsetAnswerWatch(OffsetAnswers answers, Partitions partitions, Su
     }
 
     private void onCommitted(ApiRequest request, OffsetCommitRequestData body, OffsetCommitResponseData response) {
-        if (body.generationIdOrMemberEpoch() >= 0
-                || response.topics().stream()
-                        .flatMap(topic -> topic.partitions().stream())
-                        .anyMatch(each -> each.errorCode() != 0)) {
+        if (body.generationIdOrMemberEpoch() >= 0 || CommitErrors.isInAnyPartition(response)) {
             return;
         }
         long nowMs = System.currentTimeMillis();
@@ -93,18 +91,31 @@ public record OffsetAnswerWatch(OffsetAnswers answers, Partitions partitions, Su
                 .forEach(answer -> answers.add(request.client().connectionId() + answer.group(), answer));
     }
 
-    /** Older versions have the topics at the top, and newer ones in the group. */
-    private Stream<PartitionView> withoutCommit(OffsetFetchResponseData response) {
-        Stream<PartitionView> older = response.topics().stream()
-                .flatMap(topic -> topic.partitions().stream()
-                        .filter(each -> each.errorCode() == 0 && each.committedOffset() < 0)
-                        .flatMap(each -> find(topic.name(), Uuid.ZERO_UUID, each.partitionIndex())));
-        Stream<PartitionView> newer = response.groups().stream()
-                .flatMap(group -> group.topics().stream())
-                .flatMap(topic -> topic.partitions().stream()
-                        .filter(each -> each.errorCode() == 0 && each.committedOffset() < 0)
-                        .flatMap(each -> find(topic.name(), topic.topicId(), each.partitionIndex())));
-        return response.groups().isEmpty() ? older : newer;
+    /** The first of them. Older versions have the topics at the top, and newer ones in the group. Hot. */
+    private List<PartitionView> withoutCommit(OffsetFetchResponseData response) {
+        List<PartitionView> found = new ArrayList<>();
+        for (var topic : response.topics()) {
+            for (var each : topic.partitions()) {
+                if (each.errorCode() == 0
+                        && each.committedOffset() < 0
+                        && found.size() < OffsetAnswers.MAX_PARTITIONS) {
+                    find(topic.name(), Uuid.ZERO_UUID, each.partitionIndex()).forEach(found::add);
+                }
+            }
+        }
+        for (var group : response.groups()) {
+            for (var topic : group.topics()) {
+                for (var each : topic.partitions()) {
+                    if (each.errorCode() == 0
+                            && each.committedOffset() < 0
+                            && found.size() < OffsetAnswers.MAX_PARTITIONS) {
+                        find(topic.name(), topic.topicId(), each.partitionIndex())
+                                .forEach(found::add);
+                    }
+                }
+            }
+        }
+        return found;
     }
 
     private Stream<PartitionView> find(String name, Uuid id, int index) {
