@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.TopicPartition;
 
 /**
  * The first {@link OffsetAnswer}s of each connection, until the coordinator's regular check has made an event of them.
@@ -16,18 +17,14 @@ public final class OffsetAnswers {
     static final int MAX_CONNECTIONS = 32;
     public static final long KEPT_MS = 60_000;
 
-    /** The oldest connection first. The answers about one partition stand together. */
+    /** The oldest connection first. */
     private final Map<String, List<OffsetAnswer>> byConnection = new LinkedHashMap<>();
 
     /** Does nothing if the connection has had such an answer lately. */
     public synchronized void add(String connection, OffsetAnswer answer) {
         List<OffsetAnswer> kept = byConnection.computeIfAbsent(connection, id -> new ArrayList<>(1));
-        int last = kept.size() - 1;
-        while (last >= 0 && !isOfSamePartition(kept.get(last), answer)) {
-            last--;
-        }
-        if (last < 0 ? partitionCount(kept) < MAX_PARTITIONS : kept.stream().noneMatch(each -> isLike(each, answer))) {
-            kept.add(last < 0 ? kept.size() : last + 1, answer);
+        if (kept.stream().noneMatch(each -> isLike(each, answer)) && hasRoom(kept, answer)) {
+            kept.add(answer);
         }
         if (byConnection.size() > MAX_CONNECTIONS) {
             byConnection.remove(byConnection.keySet().iterator().next());
@@ -48,12 +45,13 @@ public final class OffsetAnswers {
         return all;
     }
 
-    private static int partitionCount(List<OffsetAnswer> kept) {
-        int count = 0;
-        for (int at = 0; at < kept.size(); at++) {
-            count += at > 0 && isOfSamePartition(kept.get(at - 1), kept.get(at)) ? 0 : 1;
-        }
-        return count;
+    private static boolean hasRoom(List<OffsetAnswer> kept, OffsetAnswer answer) {
+        return kept.stream().anyMatch(each -> isOfSamePartition(each, answer))
+                || kept.stream()
+                                .map(each -> new TopicPartition(each.topic(), each.partition()))
+                                .distinct()
+                                .count()
+                        < MAX_PARTITIONS;
     }
 
     private static boolean isLike(OffsetAnswer one, OffsetAnswer other) {
