@@ -83,10 +83,6 @@ public final class HttpLogins implements AutoCloseable {
             .expireAfterWrite(REMEMBERED_FOR)
             .build();
 
-    static {
-        ScramSaslClientProvider.initialize();
-    }
-
     /**
      * Prepares the logins with a password. PLAIN has users of its own at each listener, SCRAM the same at all, unless a
      * plugin knows them.
@@ -144,6 +140,7 @@ public final class HttpLogins implements AutoCloseable {
             Map<String, Object> own = ListenerConfigs.of(entry.getValue(), each.name());
             List<String> wanted = passwordMechanisms(own, scram);
             if (!wanted.isEmpty()) {
+                ScramSaslClientProvider.initialize(); // only here, because it loads all security providers
                 own.put(BrokerSecurityConfigs.SASL_ENABLED_MECHANISMS_CONFIG, wanted);
                 SaslLogins logins = logins(each, own, users, tokens);
 
