@@ -46,11 +46,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -421,8 +420,17 @@ class ArchitectureTest {
 
     /** With two cores, the common pool of Java 25 has one thread, and any task of a test or an application can hold it. */
     @Test
-    void noDelayedTaskWaitsForTheCommonPool() {
-        check(noClasses().should().callMethod(CompletableFuture.class, "delayedExecutor", long.class, TimeUnit.class));
+    void noFutureWaitsForTheCommonPool() {
+        check(noClasses()
+                .should()
+                .callCodeUnitWhere(DescribedPredicate.describe("names no executor", ArchitectureTest::lacksExecutor)));
+    }
+
+    private static boolean lacksExecutor(JavaCall<?> call) {
+        return call.getTargetOwner().getName().matches("java.util.concurrent.Complet(ableFuture|ionStage)")
+                && call.getName().matches(".*Async|delayedExecutor")
+                && call.getTarget().getRawParameterTypes().stream()
+                        .noneMatch(type -> type.isEquivalentTo(Executor.class));
     }
 
     /** Asks the JVM for supertypes, because the classes of libraries are not imported. */

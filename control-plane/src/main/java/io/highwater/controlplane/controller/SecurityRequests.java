@@ -1,6 +1,7 @@
 package io.highwater.controlplane.controller;
 
 import io.highwater.controlplane.access.AccessRule;
+import io.highwater.controlplane.access.PluginThreads;
 import io.highwater.controlplane.access.SecurityMetadata;
 import io.highwater.controlplane.access.TokenAccess;
 import io.highwater.controlplane.security.AclRequests;
@@ -27,6 +28,7 @@ final class SecurityRequests {
     private final Controller controller;
     private final AclRequests acls;
     private final SecurityMetadata metadata;
+    private final PluginThreads aclThreads = new PluginThreads("acls");
 
     SecurityRequests(Controller controller, AclRequests acls, SecurityMetadata metadata) {
         this.controller = controller;
@@ -44,7 +46,8 @@ final class SecurityRequests {
         apis.add(
                 ApiKeys.DESCRIBE_ACLS,
                 AccessRule.cluster(AclOperation.DESCRIBE),
-                call -> CompletableFuture.supplyAsync(() -> metadata.acls(call.body(DescribeAclsRequestData.class))));
+                call -> CompletableFuture.supplyAsync(
+                        () -> metadata.acls(call.body(DescribeAclsRequestData.class)), aclThreads.of(call)));
         apis.add(
                 ApiKeys.CREATE_ACLS,
                 AccessRule.cluster(AclOperation.ALTER),
