@@ -2,6 +2,7 @@ package io.highwater.wire.frame;
 
 import java.nio.ByteBuffer;
 import java.util.List;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.Message;
@@ -9,7 +10,9 @@ import org.apache.kafka.common.protocol.MessageSizeAccumulator;
 import org.apache.kafka.common.protocol.ObjectSerializationCache;
 import org.apache.kafka.common.protocol.Readable;
 import org.apache.kafka.common.protocol.Writable;
+import org.apache.kafka.common.protocol.types.BoundField;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
+import org.apache.kafka.common.protocol.types.Schema;
 
 /**
  * A message that is encoded already, so that an event loop only copies its bytes to send it. For messages without
@@ -18,7 +21,7 @@ import org.apache.kafka.common.protocol.types.RawTaggedField;
 public final class PreEncodedMessage implements ApiMessage {
     private final ApiMessage message;
     private final short version;
-    private final byte[] bytes;
+    private byte[] bytes;
 
     private PreEncodedMessage(ApiMessage message, short version, byte[] bytes) {
         this.message = message;
@@ -43,6 +46,17 @@ public final class PreEncodedMessage implements ApiMessage {
     /** The message that was encoded. */
     public ApiMessage message() {
         return message;
+    }
+
+    /** The response has got this throttle time. Few have that field elsewhere than first, and are encoded again. */
+    public void onThrottled(int throttleTimeMs) {
+        Schema schema = ApiKeys.forId(apiKey()).messageType.responseSchemas()[version];
+        BoundField field = schema.get("throttle_time_ms");
+        if (field != null && field.equals(schema.get(0))) {
+            ByteBuffer.wrap(bytes).putInt(0, throttleTimeMs);
+        } else if (field != null) {
+            bytes = of(message, version, bytes.length).bytes;
+        }
     }
 
     @Override

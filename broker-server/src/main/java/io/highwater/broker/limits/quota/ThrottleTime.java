@@ -1,5 +1,6 @@
 package io.highwater.broker.limits.quota;
 
+import io.highwater.wire.frame.PreEncodedMessage;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
@@ -30,6 +31,11 @@ final class ThrottleTime {
     private ThrottleTime() {}
 
     static void set(ApiMessage response, int throttleTimeMs) {
+        if (response instanceof PreEncodedMessage encoded) {
+            set(encoded.message(), throttleTimeMs);
+            encoded.onThrottled(throttleTimeMs);
+            return;
+        }
         try {
             SETTERS.get(response.getClass()).invokeExact(response, throttleTimeMs);
         } catch (Throwable e) {
@@ -39,6 +45,9 @@ final class ThrottleTime {
 
     /** The time that the controller has set, because the client has changed too many partitions. */
     static int byController(ApiMessage response) {
+        if (response instanceof PreEncodedMessage encoded) {
+            return byController(encoded.message());
+        }
         if (response instanceof CreateTopicsResponseData created) {
             return created.throttleTimeMs();
         }
