@@ -139,6 +139,18 @@ class LogCopyTest {
     }
 
     @Test
+    void aCopyThatNeverEndsDoesNotOutgrowItsLog() throws IOException {
+        for (int round = 1; round <= 3; round++) {
+            copy.catchUp(bytes -> bytes);
+
+            assertThat(contents(to)).hasSize(3);
+            assertThat(copy.copiedBytes()).isEqualTo(partition.log().sizeBytes());
+            append("d");
+            deleteBelow(round);
+        }
+    }
+
+    @Test
     void inTheEndTheCopyIsTheSame() throws IOException {
         copy.catchUp(bytes -> bytes);
         deleteBelow(1);

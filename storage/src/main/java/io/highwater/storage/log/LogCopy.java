@@ -63,6 +63,7 @@ public final class LogCopy {
 
     /** Copies the batches that the copy lacks now, unless the pace ends that. */
     public void catchUp(Pace pace) throws IOException {
+        deleteRetired();
         long lastBaseOffset = log.segmentBaseOffset(log.logEndOffset());
         for (long baseOffset = -1; baseOffset < lastBaseOffset; ) {
             try (SegmentLease segment = log.leaseAbove(baseOffset)) {
@@ -71,6 +72,17 @@ public final class LogCopy {
                 }
                 baseOffset = segment.baseOffset();
             }
+        }
+    }
+
+    /** A slow copy of a busy log takes many rounds, and would otherwise keep all that retention deletes meanwhile. */
+    private void deleteRetired() throws IOException {
+        Map<String, SegmentVersion> retired = new HashMap<>(copied);
+        log.segmentVersions().forEach(version -> retired.remove(nameOf(version)));
+        for (Map.Entry<String, SegmentVersion> each : retired.entrySet()) {
+            FileRules.deleteIfExists(to.resolve(each.getKey()));
+            copied.remove(each.getKey());
+            copiedBytes.addAndGet(-each.getValue().sizeBytes());
         }
     }
 
