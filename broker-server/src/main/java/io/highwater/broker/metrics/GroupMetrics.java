@@ -90,12 +90,17 @@ public final class GroupMetrics implements SeriesSource {
         out.gauge("highwater_consumergroup_max_lag_seconds", "Largest lag of a group in any partition");
         for (GroupSample group : groups) {
             long lagMs = group.offsets().stream().mapToLong(Offset::lagMs).max().orElse(-1);
-            if (lagMs >= 0) {
+            // 0 would say that a group has read everything, although its lag only has no known age.
+            if (lagMs > 0 || (lagMs == 0 && group.offsets().stream().noneMatch(GroupMetrics::lacksAge))) {
                 out.sample(lagMs / MS_PER_SECOND, GROUP, group.id());
             }
         }
         out.gauge("highwater_consumergroup_total_lag_records", "Sum of the lags of a group in all partitions");
         withLag(groups).forEach(group -> out.sample(totalLag(group), GROUP, group.id()));
+    }
+
+    private static boolean lacksAge(Offset offset) {
+        return offset.lagRecords() > 0 && offset.lagMs() < 0;
     }
 
     /** The others have no sum: 0 would say that they have read everything. */

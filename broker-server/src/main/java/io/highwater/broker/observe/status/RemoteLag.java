@@ -48,10 +48,13 @@ final class RemoteLag {
     private final Map<PartitionName, Mark> marks = new ConcurrentHashMap<>();
 
     /** The same. */
-    private final Map<Position, Long> timestampsMs = new ConcurrentHashMap<>();
+    private final Map<Position, Dated> dates = new ConcurrentHashMap<>();
 
     /** It does not hold for a later topic of the same name. */
     private record Mark(@Nullable Uuid topicId, LogRange range, long knownAtMs) {}
+
+    /** The timestamp of the group's next record, which has this offset; -1 if there was none yet. */
+    private record Dated(@Nullable Uuid topicId, long offset, long timestampMs, long readAtMs) {}
 
     /** Asks nothing yet. */
     RemoteLag(int nodeId, Supplier<ClusterImage> image, Peers peers, LongSupplier monotonicMs) {
@@ -99,13 +102,14 @@ final class RemoteLag {
                 || !Objects.equals(mark.topicId, topicId(image.get(), position))) {
             return null;
         }
+        Dated dated = dates.get(position);
         return new Unread(
                 position.topic(),
                 position.partition(),
                 position.offset(),
                 mark.range.logStartOffset(),
                 mark.range.highWatermark(),
-                timestampsMs.getOrDefault(position, -1L));
+                dated == null ? -1 : dated.timestampMs);
     }
 
     private CompletableFuture<?> ask(Set<Position> positions) {
@@ -117,10 +121,16 @@ final class RemoteLag {
                 byLeader.computeIfAbsent(view.leader(), id -> new ArrayList<>()).add(each);
             }
         }
+        // A leader may have no time for all, so the least current come first. Among equals it opens each segment once.
+        Map<Position, Long> readAtMs = new HashMap<>();
+        dates.forEach((position, dated) -> readAtMs.put(position, dated.readAtMs));
+        Comparator<Position> order = Comparator.<Position>comparingLong(
+                        each -> readAtMs.getOrDefault(each, Long.MIN_VALUE))
+                .thenComparing(Position::topic)
+                .thenComparingInt(Position::partition);
         List<CompletableFuture<?>> asked = new ArrayList<>();
         byLeader.forEach((id, led) -> {
-            // So that the leader opens each segment once.
-            led.sort(Comparator.comparing(Position::topic).thenComparingInt(Position::partition));
+            led.sort(order);
             BrokerView leader = now.broker(id);
             for (int from = 0, i = 0; leader != null && from < led.size() && i < MOST_QUESTIONS; i++) {
                 int to = Math.min(led.size(), from + InspectionRequest.MOST_POSITIONS);
@@ -141,11 +151,14 @@ final class RemoteLag {
         long nowMs = monotonicMs.getAsLong();
         for (Unread each : answer.unread()) {
             Position position = new Position(each.topic(), each.partition(), each.offset());
-            marks.put(partition(position), new Mark(topicId(whenAsked, position), each.range(), nowMs));
-            if (each.timestampMs() >= 0) {
-                timestampsMs.put(position, each.timestampMs());
-            } else {
-                timestampsMs.remove(position);
+            Uuid topicId = topicId(whenAsked, position);
+            marks.put(partition(position), new Mark(topicId, each.range(), nowMs));
+            long next = Math.max(each.offset(), each.logStartOffset());
+            Dated before = dates.get(position);
+            if (each.timestampMs() >= 0 || next >= each.highWatermark()) {
+                dates.put(position, new Dated(topicId, next, each.timestampMs(), nowMs));
+            } else if (before != null && !(Objects.equals(before.topicId, topicId) && before.offset == next)) {
+                dates.remove(position);
             }
         }
     }
@@ -154,7 +167,7 @@ final class RemoteLag {
         Set<PartitionName> partitions = new HashSet<>();
         positions.forEach(each -> partitions.add(partition(each)));
         marks.keySet().retainAll(partitions);
-        timestampsMs.keySet().retainAll(positions);
+        dates.keySet().retainAll(positions);
     }
 
     private static @Nullable Uuid topicId(ClusterImage image, Position position) {

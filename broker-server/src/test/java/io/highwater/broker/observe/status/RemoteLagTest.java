@@ -112,6 +112,47 @@ class RemoteLagTest {
     }
 
     @Test
+    void aTimestampThatTheLeaderHadNoTimeToReadAgainHoldsWhileTheRecordIsTheSame() {
+        RemoteLag elsewhere = here();
+        Unread dated = new Unread("second", 0, 7, 2, 9, 500);
+        answers(2, dated);
+        elsewhere.of(Set.of(OF_TWO), PATIENCE_MS);
+
+        answers(2, new Unread("second", 0, 7, 2, 9, -1));
+        assertThat(elsewhere.of(Set.of(OF_TWO), PATIENCE_MS)).containsOnly(Map.entry(OF_TWO, dated));
+
+        Unread afterRetention = new Unread("second", 0, 7, 8, 9, -1);
+        answers(2, afterRetention);
+        assertThat(elsewhere.of(Set.of(OF_TWO), PATIENCE_MS)).containsOnly(Map.entry(OF_TWO, afterRetention));
+    }
+
+    @Test
+    void aLeaderThatHasTimeForOnlyOneReadDatesAllPositionsInTheEnd() {
+        here();
+        RemoteLag elsewhere = new RemoteLag(
+                1,
+                image::build,
+                (broker, question) -> CompletableFuture.completedFuture(answer(question.positions().stream()
+                        .map(each -> new Unread(
+                                "second",
+                                0,
+                                each.offset(),
+                                0,
+                                9,
+                                each.equals(question.positions().get(0)) ? 500 : -1))
+                        .toArray(Unread[]::new))),
+                () -> nowMs);
+        Set<Position> three = Set.of(new Position("second", 0, 1), new Position("second", 0, 2), OF_TWO);
+
+        elsewhere.of(three, PATIENCE_MS);
+        elsewhere.of(three, PATIENCE_MS);
+
+        assertThat(elsewhere.of(three, PATIENCE_MS).values())
+                .extracting(Unread::timestampMs)
+                .containsExactly(500L, 500L, 500L);
+    }
+
+    @Test
     void anAnswerThatComesTooLateIsForTheNextTime() {
         RemoteLag elsewhere = here();
         CompletableFuture<@Nullable InspectionResponse> late = new CompletableFuture<>();
