@@ -172,6 +172,7 @@ final class StatusAssembly {
                 routes(notReadyBecause),
                 node.network().memory());
         http.showConditions(conditions::current);
+        http.onAccepted(node.network().connections()::onOtherSocket);
         HttpAssembly.addMetricsToken(http, node);
         onNewCertificates(http::renewCertificates);
         node.certificates().addHttp(http::ownChain);

@@ -8,11 +8,14 @@ import io.highwater.broker.security.RefusedClientLog;
 import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.quota.RateBucket;
 import io.highwater.storage.segment.FileLoan;
+import io.netty.channel.Channel;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -23,6 +26,7 @@ import org.slf4j.LoggerFactory;
 public final class ConnectionLimits implements FileLoan.Lender {
     private final Map<Origin, Integer> openByOrigin = new ConcurrentHashMap<>();
     private final Map<AcceptQueue, Integer> waitingForLoop = new ConcurrentHashMap<>();
+    private final AtomicInteger otherSockets = new AtomicInteger();
     private final int maxSockets;
     private final int capacity;
     private final RefusedClientLog evictions = new RefusedClientLog(Connection.LOG, "closed connection");
@@ -111,7 +115,7 @@ public final class ConnectionLimits implements FileLoan.Lender {
 
     @Override
     public int sockets() {
-        return waitingForLoop.values().stream().reduce(open(), Integer::sum);
+        return waitingForLoop.values().stream().reduce(open() + otherSockets.get(), Integer::sum);
     }
 
     @Override
@@ -122,6 +126,13 @@ public final class ConnectionLimits implements FileLoan.Lender {
     @Override
     public void keepWithin(int connections) {
         queue.keepWithin(connections);
+    }
+
+    /** A socket that no listener has accepted, such as one of HTTP, takes its file from the loan until it is closed. */
+    public void onOtherSocket(Channel socket) {
+        otherSockets.incrementAndGet();
+        var unused = socket.closeFuture().addListener(closed -> otherSockets.decrementAndGet());
+        onSockets(Objects.requireNonNullElse(socket.parent(), socket).eventLoop());
     }
 
     /** See {@link FileLoan#onSockets}. */

@@ -9,6 +9,7 @@ import io.highwater.storage.segment.OpenSegments;
 import io.highwater.storage.segment.Segment;
 import io.highwater.storage.segment.SegmentConfig;
 import io.highwater.storage.segment.SegmentFactory;
+import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -72,6 +73,18 @@ class FileLoanTest {
         }
 
         await().until(() -> network.connections.open() == 0);
+        segments.forEach(each -> each.pin().run());
+        assertThat(open.count()).isEqualTo(OWN + CAPACITY);
+    }
+
+    @Test
+    void aSocketOfHttpHasAFileUntilItIsClosed() {
+        EmbeddedChannel socket = new EmbeddedChannel();
+
+        network.connections.onOtherSocket(socket);
+        await().until(() -> open.count() == OWN + CAPACITY - 1);
+        socket.finishAndReleaseAll();
+
         segments.forEach(each -> each.pin().run());
         assertThat(open.count()).isEqualTo(OWN + CAPACITY);
     }

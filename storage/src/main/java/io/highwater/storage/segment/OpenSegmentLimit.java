@@ -19,7 +19,7 @@ public record OpenSegmentLimit(int configured, long maxFiles, LongSupplier openF
     /** For the JVM's heap, threads and libraries, and for the metadata log. */
     private static final int OTHER_MAPPINGS_PART = 10;
 
-    /** For files that are open for a moment, HTTP, calls to other nodes, and sockets that are not counted yet. */
+    /** For files that are open for a moment, calls to other nodes, and sockets that are not counted yet. */
     private static final int PASSING_FILES = 128;
 
     private static final int MIN_OTHER_MAPPINGS = 2_000;

@@ -15,6 +15,7 @@ import io.vertx.core.net.impl.ConnectionBase;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -123,6 +124,10 @@ final class HttpConnections {
     /** Ends the checks. */
     void stop(Vertx vertx) {
         vertx.cancelTimer(timer);
+    }
+
+    void onAccepted(Consumer<Channel> listener) {
+        turns.onAccepted(listener);
     }
 
     /** The port is open. */

@@ -8,6 +8,7 @@ import io.highwater.broker.security.LogText;
 import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.Hosts;
 import io.highwater.coordination.history.Phrases;
+import io.netty.channel.Channel;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -21,6 +22,7 @@ import java.io.IOException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
@@ -142,6 +144,11 @@ public final class HttpEndpoint {
                         "highwater.http.port: cannot listen on " + Hosts.withPort(host, port) + ": "
                                 + cause.getMessage(),
                         cause)));
+    }
+
+    /** The listener gets each new socket, before any handshake. */
+    public void onAccepted(Consumer<Channel> listener) {
+        connections.onAccepted(listener);
     }
 
     /** From now on this token is enough for {@code /metrics}. */

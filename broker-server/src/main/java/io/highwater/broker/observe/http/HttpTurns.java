@@ -15,6 +15,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -45,16 +46,22 @@ final class HttpTurns extends ChannelInboundHandlerAdapter {
     private long waitingBytes;
     private @Nullable ClientTimeSlices slices;
     private boolean isTiming;
+    private volatile Consumer<Channel> onAccepted = socket -> {};
 
     HttpTurns(RefusedClientLog closings, LongSupplier monotonicNanos) {
         this.closings = closings;
         this.monotonicNanos = monotonicNanos;
     }
 
+    void onAccepted(Consumer<Channel> listener) {
+        onAccepted = listener;
+    }
+
     /** The message is a new connection. */
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         Channel accepted = (Channel) message;
+        onAccepted.accept(accepted);
         if (accepted.remoteAddress() instanceof InetSocketAddress from) {
             accepted.pipeline().addFirst(readMeter(from.getAddress()));
             // Small reads, because one is never interrupted, and more than one for each turn would pile up.

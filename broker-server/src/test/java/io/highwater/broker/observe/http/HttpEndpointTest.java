@@ -54,6 +54,16 @@ class HttpEndpointTest {
         assertThat(answer.body()).contains("jvm_memory_used_bytes").contains("highwater_network_bytes_in_total");
     }
 
+    @Test
+    void eachSocketIsAnnouncedBeforeItsFirstRequestIsAnswered() throws Exception {
+        AtomicInteger sockets = new AtomicInteger();
+        endpoint.onAccepted(socket -> sockets.incrementAndGet());
+
+        get("/healthz");
+
+        assertThat(sockets).hasValue(1);
+    }
+
     /** An event loop that wrote half a million lines would serve nobody meanwhile. */
     @Test
     void aScrapeIsWrittenOnNoEventLoop() throws Exception {
