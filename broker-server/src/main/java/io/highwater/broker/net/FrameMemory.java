@@ -8,7 +8,6 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PoolArenaMetric;
 import io.netty.buffer.PooledByteBufAllocator;
-import io.netty.buffer.UnpooledByteBufAllocator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +23,12 @@ final class FrameMemory {
 
     /** Memory is plentiful while frames use under 1/16 of their budget. With 1/4, a small node can run out. */
     private static final int PLENTIFUL_PART = 16;
+
+    /**
+     * Its chunks have one page, so each frame gets memory of its own, which is freed with its release. On Java 25 without
+     * the launcher's options, Netty's unpooled buffers wait for the collector, and so for their request's response.
+     */
+    private static final ByteBufAllocator UNSHARED = new PooledByteBufAllocator(true, 0, 1, 8 << 10, 0, 0, 0, false);
 
     private final NetworkMetrics metrics;
     private final Runnable retry;
@@ -90,7 +95,7 @@ final class FrameMemory {
             return ofChannel.directBuffer(frameBytes, frameBytes);
         }
         ByteBuf reused = ofChannel instanceof PooledByteBufAllocator netty ? inIdleRoom(netty, frameBytes) : null;
-        return reused != null ? reused : UnpooledByteBufAllocator.DEFAULT.directBuffer(frameBytes, frameBytes);
+        return reused != null ? reused : UNSHARED.directBuffer(frameBytes, frameBytes);
     }
 
     /**

@@ -64,6 +64,7 @@ class LargeRecordsIT {
     private static List<Writes> writes() {
         if (!IS_WHOLE) {
             return List.of(
+                    new Writes(18, 8, "none", "producer"),
                     new Writes(18, 8, "none", "lz4"),
                     new Writes(1, 30, "none", "producer"),
                     new Writes(1, 30, "lz4", "uncompressed"));
