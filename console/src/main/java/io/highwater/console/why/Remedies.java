@@ -71,12 +71,18 @@ final class Remedies {
         };
     }
 
+    private static String ofTooLarge(RefusalReport refusal) {
+        if (!refusal.api().equals("Produce")) {
+            return "The request, its response or what it stores is too large.";
+        }
+        return refusal.message().contains("on this heap")
+                ? "The records are too large for the broker's heap. Send smaller batches, or raise HIGHWATER_HEAP."
+                : "The records are too large. Raise the topic's max.message.bytes, or send smaller batches.";
+    }
+
     private static @Nullable String ofRecords(RefusalReport refusal, Errors error) {
         return switch (error) {
-            case MESSAGE_TOO_LARGE ->
-                refusal.api().equals("Produce")
-                        ? "The records are too large. Raise the topic's max.message.bytes, or send smaller batches."
-                        : "The request, its response or what it stores is too large.";
+            case MESSAGE_TOO_LARGE -> ofTooLarge(refusal);
             case RECORD_LIST_TOO_LARGE -> "Raise the topic's segment.bytes, or send smaller batches.";
             case INVALID_RECORD -> "The producer must change its records; sending them again does not help.";
             case INVALID_TIMESTAMP ->
