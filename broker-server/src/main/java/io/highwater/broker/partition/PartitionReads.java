@@ -11,7 +11,6 @@ import io.highwater.storage.log.LogTiering;
 import io.highwater.storage.log.LogView;
 import io.highwater.storage.log.SharedLog;
 import io.highwater.storage.segment.AbortedTxn;
-import io.highwater.storage.segment.BatchHeader;
 import io.highwater.storage.segment.LogSlice;
 import io.highwater.storage.segment.TimestampedOffset;
 import java.io.IOException;
@@ -129,7 +128,7 @@ public final class PartitionReads {
     }
 
     /**
-     * The timestamp of the batch with {@code offset}; -1 if there is none, or if it cannot be read. May wait for the
+     * The timestamp of the record at {@code offset}; -1 if there is none, or if it cannot be read. May wait for the
      * disk.
      */
     public long timestampAt(long offset) {
@@ -139,7 +138,7 @@ public final class PartitionReads {
         try {
             return log.inOneState(view -> {
                 LogSlice slice = view.read(offset, 1, state.highWatermark(), true);
-                return slice == null || slice.isEmpty() ? -1 : BatchHeader.firstTimestamp(slice.view(), 0);
+                return slice == null || slice.isEmpty() ? -1 : TimestampedOffset.timestampAt(slice.view(), offset);
             });
         } catch (IOException | RuntimeException e) {
             return -1; // a fetch fails as well, and reports it

@@ -61,7 +61,7 @@ public interface RemoteLogs extends RoleListener {
         return CompletableFuture.completedFuture(OffsetOutcome.NOTHING);
     }
 
-    /** The timestamp of the remote batch with an offset; -1 until a later call finds it downloaded. */
+    /** The timestamp of the remote record at an offset; -1 until a later call finds it downloaded. */
     default long timestampAt(TopicIdPartition id, SharedLog log, long offset) {
         return -1;
     }

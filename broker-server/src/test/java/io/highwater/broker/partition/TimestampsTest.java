@@ -9,10 +9,12 @@ import io.highwater.storage.compaction.CleaningPace;
 import io.highwater.storage.producer.VerificationGuards;
 import io.highwater.storage.validation.ValidationBudget;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.utils.Utils;
@@ -20,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class TimestampsTest {
     @TempDir
@@ -65,6 +68,22 @@ class TimestampsTest {
             partition.cleaning().clean(new CleanerSettings(1 << 16, 0.9, 1 << 12, Long.MAX_VALUE), CleaningPace.FREE);
 
             assertThat(partition.reads().timestampAt(0)).isEqualTo(writtenMs);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(CompressionType.class)
+    void eachRecordOfABatchHasItsOwnTimestamp(CompressionType codec) {
+        try (PartitionRoom room = new PartitionRoom(directory)) {
+            Partition partition = leader(room, Map.of());
+            long firstMs = room.clock.wallMs() - 60_000;
+            SimpleRecord[] records = new SimpleRecord[10];
+            Arrays.setAll(records, at -> new SimpleRecord(firstMs + 5_000L * at, Utils.utf8("value")));
+            produce(partition, MemoryRecords.withRecords(Compression.of(codec).build(), records));
+
+            for (int offset = 0; offset < records.length; offset++) {
+                assertThat(partition.reads().timestampAt(offset)).isEqualTo(records[offset].timestamp());
+            }
         }
     }
 

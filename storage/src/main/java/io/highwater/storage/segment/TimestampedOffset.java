@@ -2,6 +2,8 @@ package io.highwater.storage.segment;
 
 import io.highwater.storage.codec.Codecs;
 import io.highwater.storage.codec.SpareBuffers;
+import java.nio.ByteBuffer;
+import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MutableRecordBatch;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
@@ -16,6 +18,20 @@ import org.jspecify.annotations.Nullable;
  * @param leaderEpoch leader epoch of the record, or -1 if unknown
  */
 public record TimestampedOffset(long timestampMs, long offset, int leaderEpoch) {
+    /** A batch whose timestamps are closer together is not decoded for the age of one record. */
+    private static final long SAME_AGE_MS = 1_000;
+
+    /** The timestamp of the first record from this offset on, to the second, in the batch at the buffer's start. */
+    public static long timestampAt(ByteBuffer batches, long offset) {
+        long firstMs = BatchHeader.firstTimestamp(batches, 0);
+        long largestMs = BatchHeader.maxTimestamp(batches, 0);
+        if (offset <= BatchHeader.baseOffset(batches, 0) || largestMs - firstMs < SAME_AGE_MS) {
+            return firstMs;
+        }
+        TimestampedOffset found = firstIn(MemoryRecords.readableRecords(batches).firstBatch(), Long.MIN_VALUE, offset);
+        return found == null ? largestMs : found.timestampMs;
+    }
+
     /** The first record of a batch from {@code startOffset} on with this timestamp or a later one, or null. */
     public static @Nullable TimestampedOffset firstIn(RecordBatch batch, long timestampMs, long startOffset) {
         if (batch.maxTimestamp() < timestampMs || batch.lastOffset() < startOffset) {

@@ -2,7 +2,7 @@ package io.highwater.tiering.read;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.highwater.storage.segment.BatchHeader;
+import io.highwater.storage.segment.TimestampedOffset;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -25,9 +25,9 @@ public final class RemoteTimestamps {
     private record Place(TopicIdPartition partition, long offset) {}
 
     /**
-     * The first timestamp of the batch with an offset; -1 until a later call finds it downloaded.
+     * The timestamp of the record at an offset; -1 until a later call finds it downloaded.
      *
-     * @param read begins a read of that batch
+     * @param read begins a read of its batch
      */
     public long at(TopicIdPartition partition, long offset, Supplier<CompletableFuture<RemoteRecords>> read) {
         Place place = new Place(partition, offset);
@@ -40,8 +40,11 @@ public final class RemoteTimestamps {
                     records.onTaken().accept(0);
                 }
                 ByteBuffer batches = records.batches();
-                known.put(place, batches.hasRemaining() ? BatchHeader.firstTimestamp(batches, 0) : UNKNOWN);
-                records.release().run();
+                try {
+                    known.put(place, batches.hasRemaining() ? TimestampedOffset.timestampAt(batches, offset) : UNKNOWN);
+                } finally {
+                    records.release().run();
+                }
             });
         }
         return Objects.requireNonNullElse(known.getIfPresent(place), UNKNOWN);
