@@ -59,9 +59,8 @@ record ChangeRequests(Admin admin, boolean validateOnly, Consumer<String> progre
     }
 
     List<Refusal> create(List<Topic> topics, Accepted accepted) throws ExecutionException, InterruptedException {
-        List<List<Topic>> batches = Batches.of(
+        List<List<Topic>> batches = Batches.ofNewTopics(
                 topics,
-                Batches.MAX_RECORDS,
                 topic -> 1L
                         + Objects.requireNonNullElse(topic.partitions(), ASSUMED_PARTITIONS)
                         + topic.values().size());
