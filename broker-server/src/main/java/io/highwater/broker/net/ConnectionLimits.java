@@ -125,7 +125,7 @@ public final class ConnectionLimits implements FileLoan.Lender {
 
     @Override
     public void keepWithin(int connections) {
-        queue.keepWithin(connections);
+        queue.keepWithin(Math.max(0, connections - otherSockets.get()));
     }
 
     /** A socket that no listener has accepted, such as one of HTTP, takes its file from the loan until it is closed. */

@@ -129,6 +129,22 @@ class FileLoanTest {
         pins.forEach(Runnable::run);
     }
 
+    @Test
+    void idleConnectionsAlsoMakeRoomForTheSocketsOfHttp() throws IOException {
+        List<Runnable> pins = segments.stream().skip(1).map(Segment::pin).toList();
+        ConnectionQueue.ListenerQueue other = network.connections.queue().add("OTHER", () -> {});
+        WireClient first = served();
+        await().until(() -> open.count() == OWN + CAPACITY - 1 && other.accepting());
+        EmbeddedChannel socket = new EmbeddedChannel();
+        network.connections.onOtherSocket(socket);
+
+        network.connections.keepWithin(1);
+
+        assertThat(first.isClosedByServer()).isTrue();
+        socket.finishAndReleaseAll();
+        pins.forEach(Runnable::run);
+    }
+
     private WireClient served() throws IOException {
         WireClient client = network.connect();
         client.call(1, new ApiVersionsRequestData(), 0);
