@@ -18,10 +18,13 @@ import org.jspecify.annotations.Nullable;
  * @param leaderEpoch leader epoch of the record, or -1 if unknown
  */
 public record TimestampedOffset(long timestampMs, long offset, int leaderEpoch) {
-    /** A batch whose timestamps are closer together is not decoded for the age of one record. */
+    /** A batch whose first timestamp is closer to its largest is not decoded for the age of one record. */
     private static final long SAME_AGE_MS = 1_000;
 
-    /** The timestamp of the first record from this offset on, to the second, in the batch at the buffer's start. */
+    /**
+     * The timestamp of the first record from this offset on, in the batch at the buffer's start. It is right to the second
+     * if the timestamps ascend.
+     */
     public static long timestampAt(ByteBuffer batches, long offset) {
         long firstMs = BatchHeader.firstTimestamp(batches, 0);
         long largestMs = BatchHeader.maxTimestamp(batches, 0);
