@@ -111,7 +111,8 @@ class HttpApiIT {
                 "highwater.http.port=0",
                 // A paused broker is fenced after four of these. So long a write waits for it, and can be seen waiting.
                 "broker.heartbeat.interval.ms=2500",
-                "broker.session.timeout.ms=30000"
+                // A new cluster may not fence it early. Its session must end before the producer sends the write again.
+                "broker.session.timeout.ms=12000"
             })
     void aPausedFollowerDelaysAWriteAndLeavesTheIsrWithAReason() throws Exception {
         cluster.createTopic(topic, List.of(List.of(1, 2, 3)), Map.of());
