@@ -40,9 +40,11 @@ public final class RemoteTimestamps {
                     records.onTaken().accept(0);
                 }
                 ByteBuffer batches = records.batches();
+                long timestampMs = UNKNOWN;
                 try {
-                    known.put(place, batches.hasRemaining() ? TimestampedOffset.timestampAt(batches, offset) : UNKNOWN);
+                    timestampMs = batches.hasRemaining() ? TimestampedOffset.timestampAt(batches, offset) : UNKNOWN;
                 } finally {
+                    known.put(place, timestampMs); // also after a failure, or each scrape would download it again
                     records.release().run();
                 }
             });
