@@ -7,6 +7,8 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOption;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServer;
@@ -130,13 +132,22 @@ final class HttpConnections {
         turns.onAccepted(listener);
     }
 
-    /** The port is open. */
-    void listening(HttpServer server) {
+    /** The port is open. The future completes once each further connection takes turns. */
+    Future<Void> listening(HttpServer server) {
+        Channel socket;
         try {
-            AcceptingSocket.of(server).pipeline().addFirst(turns);
+            socket = AcceptingSocket.of(server);
         } catch (ReflectiveOperationException | ClassCastException e) {
             LOG.warn("Clients of HTTP do not take turns, with this version of Vert.x: {}", e.toString());
+            return Future.succeededFuture();
         }
+        // Netty skips a handler that another thread has added, until the socket's own loop has noticed it.
+        Promise<Void> added = Promise.promise();
+        socket.eventLoop().execute(() -> {
+            socket.pipeline().addFirst(turns);
+            added.complete();
+        });
+        return added.future();
     }
 
     void opened(HttpConnection connection) {

@@ -135,7 +135,7 @@ public final class HttpEndpoint {
                 .resolve(host)
                 .onSuccess(guard::listensOn)
                 .compose(address -> newServer.listen(port, address))
-                .onSuccess(connections::listening)
+                .compose(open -> connections.listening(open).map(open))
                 .onComplete(listening));
         return listening
                 .future()

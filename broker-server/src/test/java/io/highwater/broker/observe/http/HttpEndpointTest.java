@@ -10,6 +10,7 @@ import io.highwater.broker.metrics.TestMetrics;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpServer;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -23,6 +24,7 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -62,6 +64,23 @@ class HttpEndpointTest {
         get("/healthz");
 
         assertThat(sockets).hasValue(1);
+    }
+
+    /** Until its loop has run, the listening socket would accept connections without announcing them. */
+    @Test
+    void listeningWaitsForTheLoopThatAccepts() throws Exception {
+        HttpServer server =
+                wait(vertx.createHttpServer().requestHandler(request -> {}).listen(0, "127.0.0.1"));
+        var connections = new HttpConnections(HttpConnections.Limits.USUAL, MemoryBudget.ofProcess(), () -> 0);
+        CompletableFuture<Void> released = new CompletableFuture<>();
+        AcceptingSocket.of(server).eventLoop().execute(released::join);
+
+        Future<Void> listening = connections.listening(server);
+        boolean wasEarly = listening.isComplete();
+        released.complete(null);
+
+        assertThat(wasEarly).isFalse();
+        wait(listening);
     }
 
     /** An event loop that wrote half a million lines would serve nobody meanwhile. */
