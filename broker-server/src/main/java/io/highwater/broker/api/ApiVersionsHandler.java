@@ -3,6 +3,7 @@ package io.highwater.broker.api;
 import io.highwater.wire.api.ApiSupport;
 import io.highwater.wire.api.VersionRange;
 import io.vertx.core.Future;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -69,7 +70,9 @@ final class ApiVersionsHandler implements ApiHandler<ApiVersionsRequestData> {
     private ApiVersionsResponseData answer(short version, String software, BrokerVersions versions) {
         ApiVersionsResponseData answer =
                 new ApiVersionsResponseData().setFinalizedFeaturesEpoch(versions.finalizedEpoch());
-        for (ApiVersion api : support.advertised()) {
+        List<ApiVersion> advertised = support.advertised();
+        answer.setApiKeys(new ApiVersionsResponseData.ApiVersionCollection(advertised.size()));
+        for (ApiVersion api : advertised) {
             if (offers.getOrDefault(ApiKeys.forId(api.apiKey()), any -> true).test(software)) {
                 answer.apiKeys().add(api);
             }

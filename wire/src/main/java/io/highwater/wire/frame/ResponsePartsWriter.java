@@ -11,13 +11,23 @@ import org.apache.kafka.common.record.internal.BaseRecords;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.TransferableRecords;
 import org.apache.kafka.common.record.internal.UnalignedMemoryRecords;
+import org.apache.kafka.common.utils.internals.ByteUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Collects the parts of one response: fields go into one buffer, records are put in between. Used once, by one thread.
  */
 final class ResponsePartsWriter implements Writable {
+    private static final int MAX_STAGED_BYTES = 2 << 10;
+
+    /** The size of the longest number, a varlong. */
+    private static final int NUMBER_BYTES = 10;
+
     private final ByteBuf fields;
+
+    /** The newest fields. Each write to a pooled direct buffer would cost several calls and checks. */
+    private final ByteBuffer staged;
+
     /** Null until the first records: most responses are one part. */
     private @Nullable List<ReferenceCounted> parts;
 
@@ -26,6 +36,7 @@ final class ResponsePartsWriter implements Writable {
     /** @param fields with room for all fields; ownership passes to this writer */
     ResponsePartsWriter(ByteBuf fields) {
         this.fields = fields;
+        this.staged = ByteBuffer.allocate(Math.min(fields.writableBytes(), MAX_STAGED_BYTES) + NUMBER_BYTES);
     }
 
     /**
@@ -34,6 +45,7 @@ final class ResponsePartsWriter implements Writable {
      * @throws IllegalStateException if its size is not {@code expectedBytes}, which is what its length field says
      */
     EncodedResponse finish(long expectedBytes) {
+        unstage();
         int fieldBytes = fields.readableBytes();
         long actualBytes = writtenBytes + (long) fieldBytes;
         if (actualBytes != expectedBytes) {
@@ -98,6 +110,7 @@ final class ResponsePartsWriter implements Writable {
 
     /** Ends the current piece of fields, if any was written since the last cut. */
     private void cut(List<ReferenceCounted> list) {
+        unstage();
         int pieceBytes = fields.readableBytes();
         if (pieceBytes > 0) {
             list.add(fields.readRetainedSlice(pieceBytes));
@@ -105,58 +118,65 @@ final class ResponsePartsWriter implements Writable {
         }
     }
 
+    private void unstage() {
+        fields.writeBytes(staged.array(), 0, staged.position());
+        staged.clear();
+    }
+
+    private ByteBuffer forNumber() {
+        if (staged.remaining() < NUMBER_BYTES) {
+            unstage();
+        }
+        return staged;
+    }
+
     @Override
     public void writeByte(byte value) {
-        fields.writeByte(value);
+        forNumber().put(value);
     }
 
     @Override
     public void writeShort(short value) {
-        fields.writeShort(value);
+        forNumber().putShort(value);
     }
 
     @Override
     public void writeInt(int value) {
-        fields.writeInt(value);
+        forNumber().putInt(value);
     }
 
     @Override
     public void writeLong(long value) {
-        fields.writeLong(value);
+        forNumber().putLong(value);
     }
 
     @Override
     public void writeDouble(double value) {
-        fields.writeDouble(value);
+        forNumber().putDouble(value);
     }
 
     @Override
     public void writeByteArray(byte[] bytes) {
-        fields.writeBytes(bytes);
+        if (bytes.length <= staged.remaining()) {
+            staged.put(bytes);
+        } else {
+            unstage();
+            fields.writeBytes(bytes);
+        }
     }
 
     @Override
     public void writeUnsignedVarint(int value) {
-        int rest = value;
-        while ((rest & ~0x7F) != 0) {
-            fields.writeByte((rest & 0x7F) | 0x80);
-            rest >>>= 7;
-        }
-        fields.writeByte(rest);
+        ByteUtils.writeUnsignedVarint(value, forNumber());
     }
 
     @Override
     public void writeVarint(int value) {
-        writeUnsignedVarint((value << 1) ^ (value >> 31));
+        ByteUtils.writeVarint(value, forNumber());
     }
 
     @Override
     public void writeVarlong(long value) {
-        long rest = (value << 1) ^ (value >> 63);
-        while ((rest & ~0x7FL) != 0) {
-            fields.writeByte((int) ((rest & 0x7F) | 0x80));
-            rest >>>= 7;
-        }
-        fields.writeByte((int) rest);
+        ByteUtils.writeVarlong(value, forNumber());
     }
 }

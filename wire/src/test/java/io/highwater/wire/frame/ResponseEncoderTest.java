@@ -26,11 +26,16 @@ import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.message.OffsetFetchResponseData;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponsePartitions;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseTopics;
 import org.apache.kafka.common.message.ResponseHeaderData;
 import org.apache.kafka.common.message.ShareFetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.record.internal.BaseRecords;
 import org.apache.kafka.common.record.internal.FileRecords;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -80,6 +85,29 @@ class ResponseEncoderTest {
         back.read(accessor, each.version());
         assertThat(Frames.bytes(back, each.version())).isEqualTo(Frames.bytes(body, each.version()));
         assertThat(bytes.hasRemaining()).isFalse();
+    }
+
+    /** The text in front moves each later field over the end of the buffer in which fields are collected. */
+    @Test
+    void aLargeResponseHasTheBytesOfKafka() {
+        short version = 9;
+        for (int textBytes = 0; textBytes < 5_000; textBytes += textBytes < 100 ? 1 : 97) {
+            var topic = new OffsetFetchResponseTopics().setName("t".repeat(textBytes));
+            for (int i = 0; i < 300; i++) {
+                topic.partitions()
+                        .add(new OffsetFetchResponsePartitions()
+                                .setPartitionIndex(i)
+                                .setCommittedOffset(-i)
+                                .setMetadata("m".repeat(i % 150)));
+            }
+            var body = new OffsetFetchResponseData()
+                    .setGroups(List.of(new OffsetFetchResponseGroup().setTopics(List.of(topic))));
+
+            byte[] bytes = drain(ResponseEncoder.encode(allocator, CORRELATION_ID, (short) 0, body, version, 1 << 20));
+
+            assertThat(ByteBuffer.wrap(bytes).position(2 * Integer.BYTES))
+                    .isEqualTo(MessageUtil.toByteBufferAccessor(body, version).buffer());
+        }
     }
 
     @Test
