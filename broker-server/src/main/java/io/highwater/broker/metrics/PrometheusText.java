@@ -4,6 +4,7 @@ import io.highwater.broker.inspection.ReplicaState;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes series in Prometheus' text format 0.0.4, family by family, into one buffer that is handed on whenever it is
@@ -13,14 +14,32 @@ import java.util.List;
 final class PrometheusText extends SeriesWriter {
     private static final int BUFFER_BYTES = 64 * 1024;
     private static final int DIGITS_OF_LONG = 20;
+    private static final int MAX_COPIED_LABELS = 4;
     private static final double WHOLE_BELOW = 1e15;
+
+    private static final byte[] PARTITION_LABEL = ",partition=\"".getBytes(StandardCharsets.US_ASCII);
 
     private final Sink sink;
     private final LabelValues labelValues = new LabelValues();
     private final byte[] buffer = new byte[BUFFER_BYTES];
     private final byte[] digits = new byte[DIGITS_OF_LONG];
+    private final String[] topicLabel = {"topic", ""};
     private int used;
     private String family = "";
+
+    // Consecutive lines mostly begin alike, so a line copies its beginning from the last one, if that is in the buffer.
+    /** Where the last line begins in the buffer; negative if it cannot be copied. */
+    private int lastLineAt = -1;
+
+    private String lastSuffix = "";
+
+    /** The first labels of the last line, as names and values. */
+    private final @Nullable String[] lastLabels = new String[2 * MAX_COPIED_LABELS];
+
+    /** For each of them, the length of the line up to its end. */
+    private final int[] lastEnds = new int[MAX_COPIED_LABELS];
+
+    private int lastCount;
 
     /** @param replicas as this scrape has found them */
     PrometheusText(Dialects dialects, Collection<ReplicaState> replicas, Sink sink) {
@@ -36,6 +55,7 @@ final class PrometheusText extends SeriesWriter {
     @Override
     public SeriesWriter family(String name, String type, String help) {
         family = name;
+        lastLineAt = -1;
         ascii("# HELP ").ascii(name).put(' ').text(help, false).put('\n');
         ascii("# TYPE ").ascii(name).put(' ').ascii(type).put('\n');
         return this;
@@ -53,7 +73,7 @@ final class PrometheusText extends SeriesWriter {
 
     @Override
     public SeriesWriter partition(String topic, int partition, long value) {
-        return partitionLabels(topic, partition).ascii("\"} ").number(value);
+        return partitionLabels(topic, partition).put('"').put('}').put(' ').number(value);
     }
 
     @Override
@@ -66,8 +86,8 @@ final class PrometheusText extends SeriesWriter {
         return partitionLabels(topic, partition, label, labelValue).number(value);
     }
 
-    /** What another writer has written. */
-    SeriesWriter verbatim(byte[] text) {
+    /** Text that is encoded already. */
+    PrometheusText verbatim(byte[] text) {
         for (int from = 0; from < text.length; ) {
             int length = Math.min(room(), text.length - from);
             System.arraycopy(text, from, buffer, used, length);
@@ -82,15 +102,13 @@ final class PrometheusText extends SeriesWriter {
         if (used > 0) {
             sink.take(buffer, used);
             used = 0;
+            lastLineAt = -1;
         }
     }
 
     private PrometheusText partitionLabels(String topic, int partition) {
-        return ascii(family)
-                .ascii("{topic=\"")
-                .text(topic, true)
-                .ascii("\",partition=\"")
-                .decimal(partition);
+        topicLabel[1] = topic;
+        return labels("", topicLabel).verbatim(PARTITION_LABEL).decimal(partition);
     }
 
     private PrometheusText partitionLabels(String topic, int partition, String label, int labelValue) {
@@ -103,20 +121,57 @@ final class PrometheusText extends SeriesWriter {
     }
 
     private PrometheusText labelled(String suffix, String... labels) {
-        ascii(family).ascii(suffix);
-        for (int i = 0; i < labels.length; i += 2) {
-            put(i == 0 ? '{' : ',');
-            List<String> names = dialects().labelNames(labels[i]);
-            for (int j = 0; j < names.size(); j++) { // for each of very many series: no iterator
-                String name = names.get(j);
-                put(',', j > 0)
-                        .ascii(name)
-                        .ascii("=\"")
-                        .text(labelValues.of(labels[i + 1]), true)
-                        .put('"');
+        return labels(suffix, labels).put('}', labels.length > 0).put(' ');
+    }
+
+    /** Begins a line, and leaves its labels open. */
+    private PrometheusText labels(String suffix, String[] labels) {
+        int copied = copyBeginning(suffix, labels);
+        if (copied == 0) {
+            lastLineAt = used;
+            lastSuffix = suffix;
+            ascii(family).ascii(suffix);
+        }
+        lastCount = Math.min(labels.length / 2, MAX_COPIED_LABELS);
+        for (int i = copied; i < labels.length / 2; i++) {
+            put(i == 0 ? '{' : ',').label(labels[2 * i], labels[2 * i + 1]);
+            if (i < lastCount) {
+                lastLabels[2 * i] = labels[2 * i];
+                lastLabels[2 * i + 1] = labels[2 * i + 1];
+                lastEnds[i] = used - lastLineAt;
             }
         }
-        return put('}', labels.length > 0).put(' ');
+        return this;
+    }
+
+    /** Copies the name and the labels that the last line has too. Returns their number; at 0, nothing was copied. */
+    private int copyBeginning(String suffix, String[] labels) {
+        int most = lastLineAt >= 0 && suffix.equals(lastSuffix) ? Math.min(lastCount, labels.length / 2) : 0;
+        int same = 0;
+        while (same < most
+                && labels[2 * same].equals(lastLabels[2 * same])
+                && labels[2 * same + 1].equals(lastLabels[2 * same + 1])) {
+            same++;
+        }
+        if (same == 0 || lastEnds[same - 1] > buffer.length - used) {
+            return 0;
+        }
+        System.arraycopy(buffer, lastLineAt, buffer, used, lastEnds[same - 1]);
+        lastLineAt = used;
+        used += lastEnds[same - 1];
+        return same;
+    }
+
+    private void label(String label, String value) {
+        List<String> names = dialects().labelNames(label);
+        for (int i = 0; i < names.size(); i++) { // for each of very many series: no iterator
+            put(',', i > 0)
+                    .ascii(names.get(i))
+                    .put('=')
+                    .put('"')
+                    .text(labelValues.of(value), true)
+                    .put('"');
+        }
     }
 
     private PrometheusText number(long value) {

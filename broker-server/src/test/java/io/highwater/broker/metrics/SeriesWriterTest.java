@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Random;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
@@ -69,6 +72,30 @@ class SeriesWriterTest {
         });
 
         assertThat(text).isEqualTo(expected.toString());
+    }
+
+    @Test
+    void aLineIsTheSameWhateverComesBeforeIt() {
+        Random random = new Random(1);
+        List<String> words = List.of("topic", "clientId", "a \"é\"", "x".repeat(900));
+        Dialects both = Dialects.of(List.of("c"));
+        List<Consumer<SeriesWriter>> lines = new ArrayList<>();
+        String[] labels = new String[12];
+        Arrays.fill(labels, "topic");
+        for (int i = 0; i < 3_000; i++) {
+            labels[random.nextInt(labels.length)] = words.get(random.nextInt(words.size()));
+            String[] own = Arrays.copyOf(labels, 2 * random.nextInt(labels.length / 2 + 1));
+            String suffix = random.nextInt(10) == 0 ? "_sum" : "";
+            String topic = words.get(random.nextInt(2));
+            lines.add(random.nextInt(4) == 0 ? out -> out.partition(topic, 7, 1) : out -> out.part(suffix, 1, own));
+        }
+
+        String together = written(both, out -> lines.forEach(line -> line.accept(out)));
+
+        assertThat(together.lines())
+                .containsExactlyElementsOf(lines.stream()
+                        .map(line -> written(both, line).stripTrailing())
+                        .toList());
     }
 
     @Test

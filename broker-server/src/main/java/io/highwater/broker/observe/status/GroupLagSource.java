@@ -30,7 +30,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
+import org.apache.kafka.common.TopicPartition;
 
 /**
  * The groups that this broker coordinates and how far they lag, for metrics. Committed offsets are read first and high
@@ -61,8 +61,10 @@ public final class GroupLagSource implements GroupMetrics.View {
     private final KnownTimestamps times = new KnownTimestamps();
     private CompletableFuture<List<CoordinatedGroup>> asked = ANSWERED;
 
-    /** A committed offset in a replica here, and the place for its sample. */
-    private record Local(Committed committed, List<Offset> samples, int index) {}
+    /** A committed offset, and the place for its sample. */
+    private record Reader(Committed committed, List<Offset> samples, int index) {}
+
+    private record Hosted(Partition partition, List<Reader> readers) {}
 
     /** Asks nothing yet. */
     public GroupLagSource(
@@ -108,80 +110,77 @@ public final class GroupLagSource implements GroupMetrics.View {
     }
 
     private List<GroupSample> samples(List<CoordinatedGroup> found) {
-        Set<Position> away = new HashSet<>();
-        for (CoordinatedGroup group : found) {
-            for (Committed each : group.committed()) {
-                if (needsLeader(each)) {
-                    away.add(position(each));
-                }
-            }
-        }
-        Map<Position, Unread> answers = elsewhere.of(away, LEADER_PATIENCE_MS);
         List<GroupSample> samples = new ArrayList<>(found.size());
-        Map<Partition, List<Local>> here = new HashMap<>();
+        Map<TopicPartition, List<Reader>> readers = new HashMap<>();
         for (CoordinatedGroup group : found) {
             List<Offset> offsets = new ArrayList<>(group.committed().size());
             for (Committed each : group.committed()) {
-                Unread unread = answers.isEmpty() ? null : answers.get(position(each));
-                Partition partition = unread == null ? hosted(each) : null;
-                if (partition != null) {
-                    here.computeIfAbsent(partition, first -> new ArrayList<>())
-                            .add(new Local(each, offsets, offsets.size()));
-                }
-                offsets.add(
-                        unread == null
-                                ? new Offset(each.topic(), each.partition(), each.offset(), -1, -1)
-                                : offset(each, unread.range(), unread.timestampMs()));
+                readers.computeIfAbsent(new TopicPartition(each.topic(), each.partition()), first -> new ArrayList<>())
+                        .add(new Reader(each, offsets, offsets.size()));
+                offsets.add(new Offset(each.topic(), each.partition(), each.offset(), -1, -1));
             }
             samples.add(new GroupSample(group.id(), Math.max(0, group.members()), offsets));
         }
-        fillIn(here);
+        List<Hosted> here = new ArrayList<>();
+        Set<Position> away = new HashSet<>();
+        readers.forEach((name, ofPartition) -> {
+            Partition partition =
+                    partitions.lookup(name.topic(), name.partition()).partition();
+            boolean isBehind = elsewhere.isBehindHere(name.topic(), name.partition());
+            for (Reader each : ofPartition) {
+                if (partition == null || isBehind || isDeletedHere(partition, each.committed)) {
+                    away.add(position(each.committed));
+                }
+            }
+            if (partition != null) {
+                here.add(new Hosted(partition, ofPartition));
+            }
+        });
+        Map<Position, Unread> answers = elsewhere.of(away, LEADER_PATIENCE_MS);
+        if (!answers.isEmpty()) {
+            readers.values().forEach(ofPartition -> ofPartition.removeIf(each -> fillIn(each, answers)));
+        }
+        // In random order, so that each partition gets its turn.
+        Collections.shuffle(here);
+        long stopAtMs = clock.monotonicMs() + MAX_READING_MS;
+        here.forEach(each -> fillIn(each.partition, each.readers, clock.monotonicMs() < stopAtMs));
         return samples;
     }
 
-    /** Partition by partition, so that each segment is opened once. In random order, so that each gets its turn. */
-    private void fillIn(Map<Partition, List<Local>> here) {
-        List<Map.Entry<Partition, List<Local>>> order = new ArrayList<>(here.entrySet());
-        Collections.shuffle(order);
-        long stopAtMs = clock.monotonicMs() + MAX_READING_MS;
-        for (Map.Entry<Partition, List<Local>> entry : order) {
-            Partition partition = entry.getKey();
-            List<Local> locals = entry.getValue();
-            locals.sort(Comparator.comparingLong(each -> each.committed.offset()));
-            LogRange range = new LogRange(partition.logStartOffset(), partition.highWatermark());
-            long[] offsets = new long[locals.size()];
-            Arrays.setAll(offsets, i -> Math.max(locals.get(i).committed.offset(), range.logStartOffset()));
-            boolean mayRead = clock.monotonicMs() < stopAtMs;
-            long[] timestampsMs = times.of(
-                    partition.log(),
-                    offsets,
-                    at -> mayRead && at < range.highWatermark()
-                            ? partition.remote().timestampAt(at)
-                            : -1);
-            for (int i = 0; i < offsets.length; i++) {
-                Local each = locals.get(i);
-                each.samples.set(each.index, offset(each.committed, range, timestampsMs[i]));
-            }
-        }
+    /** A follower applies retention by itself, so it may have deleted records that the leader still serves. */
+    private static boolean isDeletedHere(Partition partition, Committed committed) {
+        return !partition.role().leading() && committed.offset() < partition.logStartOffset();
     }
 
-    /** A follower applies retention by itself, so it may have deleted records that the leader still serves. */
-    private boolean needsLeader(Committed committed) {
-        Partition partition = hosted(committed);
-        return partition == null
-                || elsewhere.isBehindHere(committed.topic(), committed.partition())
-                || (committed.offset() < partition.logStartOffset()
-                        && !partition.role().leading());
+    /** Returns whether its leader has answered. */
+    private boolean fillIn(Reader reader, Map<Position, Unread> answers) {
+        Unread unread = answers.get(position(reader.committed));
+        if (unread != null) {
+            reader.samples.set(reader.index, offset(reader.committed, unread.range(), unread.timestampMs()));
+        }
+        return unread != null;
+    }
+
+    /** All groups at once, so that each segment is opened once. */
+    private void fillIn(Partition partition, List<Reader> readers, boolean mayRead) {
+        readers.sort(Comparator.comparingLong(each -> each.committed.offset()));
+        LogRange range = new LogRange(partition.logStartOffset(), partition.highWatermark());
+        long[] offsets = new long[readers.size()];
+        Arrays.setAll(offsets, i -> Math.max(readers.get(i).committed.offset(), range.logStartOffset()));
+        long[] timestampsMs = times.of(
+                partition.log(),
+                offsets,
+                at -> mayRead && at < range.highWatermark() ? partition.remote().timestampAt(at) : -1);
+        for (int i = 0; i < offsets.length; i++) {
+            Reader each = readers.get(i);
+            each.samples.set(each.index, offset(each.committed, range, timestampsMs[i]));
+        }
     }
 
     private Offset offset(Committed committed, LogRange range, long timestamp) {
         long lag = range.lagOf(committed);
         long lagMs = timestamp < 0 ? -1 : Math.max(0, clock.wallMs() - timestamp);
         return new Offset(committed.topic(), committed.partition(), committed.offset(), lag, lag == 0 ? 0 : lagMs);
-    }
-
-    private @Nullable Partition hosted(Committed committed) {
-        return partitions.lookup(committed.topic(), committed.partition()).partition();
     }
 
     private static Position position(Committed committed) {
