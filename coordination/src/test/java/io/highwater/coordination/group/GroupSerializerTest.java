@@ -3,6 +3,7 @@ package io.highwater.coordination.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Random;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
 import org.apache.kafka.coordinator.group.GroupCoordinatorRecordHelpers;
@@ -35,6 +36,30 @@ class GroupSerializerTest {
                 assertSame(GroupCoordinatorRecordHelpers.newGroupMetadataTombstoneRecord(name));
             }
         }
+    }
+
+    /** Each field often keeps its value from one record to the next. */
+    @Test
+    void noRecordHasAnythingOfTheOneBeforeIt() {
+        Random random = new Random(1);
+        for (int i = 0; i < 5_000; i++) {
+            short version = (short) (OffsetCommitValue.HIGHEST_SUPPORTED_VERSION - rarely(random));
+            var key = new OffsetCommitKey()
+                    .setGroup(TEXTS.get(rarely(random)))
+                    .setTopic(TEXTS.get(rarely(random)))
+                    .setPartition(random.nextInt());
+            var value = new OffsetCommitValue()
+                    .setOffset(random.nextLong())
+                    .setLeaderEpoch(random.nextInt())
+                    .setMetadata(TEXTS.get(rarely(random)))
+                    .setCommitTimestamp(rarely(random))
+                    .setTopicId(new Uuid(0, rarely(random)));
+            assertSame(CoordinatorRecord.record(key, new ApiMessageAndVersion(value, version)));
+        }
+    }
+
+    private static int rarely(Random random) {
+        return random.nextInt(8) == 0 ? random.nextInt(TEXTS.size()) : 0;
     }
 
     private void assertSame(CoordinatorRecord record) {
