@@ -1,5 +1,7 @@
 package io.highwater.coordination.group;
 
+import static java.util.Objects.requireNonNull;
+
 import com.yammer.metrics.core.Gauge;
 import com.yammer.metrics.core.MetricsRegistry;
 import io.highwater.coordination.history.GroupHistory;
@@ -25,6 +27,7 @@ import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Plugin;
@@ -70,10 +73,13 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.OffsetFetchResponse;
 import org.apache.kafka.common.requests.WriteTxnMarkersRequest.TxnMarkerEntry;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
+import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
+import org.apache.kafka.coordinator.common.runtime.CoordinatorRuntime;
 import org.apache.kafka.coordinator.group.GroupConfigManager;
 import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
 import org.apache.kafka.coordinator.group.GroupCoordinatorRecordSerde;
 import org.apache.kafka.coordinator.group.GroupCoordinatorService;
+import org.apache.kafka.coordinator.group.GroupCoordinatorShard;
 import org.apache.kafka.coordinator.group.GroupShardBuilder;
 import org.apache.kafka.coordinator.group.metrics.GroupCoordinatorMetrics;
 import org.apache.kafka.coordinator.group.metrics.GroupCoordinatorRuntimeMetrics;
@@ -112,7 +118,8 @@ public final class GroupCoordination extends Coordinator<GroupCoordinatorService
     /** Of {@code __consumer_offsets}. */
     private volatile int statePartitions = 1;
 
-    private volatile Runnable expiry = () -> {};
+    /** Null until the engine has started. */
+    private volatile @Nullable CoordinatorRuntime<GroupCoordinatorShard, CoordinatorRecord> runtime;
 
     /** The zero id matches every offset. */
     private volatile Function<String, @Nullable Uuid> topicIds = name -> Uuid.ZERO_UUID;
@@ -284,14 +291,15 @@ public final class GroupCoordination extends Coordinator<GroupCoordinatorService
                         history.observe(newWriter()),
                         new StatePersister(shareGroups.states(), this::reserve, shareGroups.maxWaitingBytes()),
                         shareGroups.asMetadataClient());
-        expiry = started.forgetExpired();
+        runtime = started.runtime();
         started.service().startup(() -> partitionCount);
         return started.service();
     }
 
     @Override
     protected void forgetExpired(GroupCoordinatorService service) {
-        expiry.run();
+        var unused = requireNonNull(runtime)
+                .scheduleWriteAllOperation("ForgetExpired", GroupCoordinatorShard::cleanupGroupMetadata);
     }
 
     @Override
@@ -444,7 +452,7 @@ public final class GroupCoordination extends Coordinator<GroupCoordinatorService
     }
 
     /**
-     * Committed offsets of one group: those asked for, or all in existing topics if the topics are null.
+     * Committed offsets of groups, in their order: those asked for, or all in existing topics if the topics are null.
      *
      * <p>The library has two ways to answer. One looks at what is known to be committed, and a new leader does not know
      * at first what its predecessor had committed: offsets would be missing. The other waits for that, but refuses
@@ -452,25 +460,43 @@ public final class GroupCoordination extends Coordinator<GroupCoordinatorService
      *
      * @param requireStable refuse those
      */
+    public CompletableFuture<List<OffsetFetchResponseGroup>> fetchOffsets(
+            GroupRequestContext caller, List<OffsetFetchRequestGroup> asked, boolean requireStable) {
+        if (asked.isEmpty()) {
+            return CompletableFuture.completedFuture(List.of());
+        }
+        var reads = StableOffsets.reads(caller.apiVersion());
+        return ask(service ->
+                        reads.ask(requireNonNull(runtime), Topic.GROUP_METADATA_TOPIC_NAME, statePartitions, asked))
+                .exceptionally(failure -> reads.failed(asked, failure))
+                .thenCompose(stable -> {
+                    if (requireStable) {
+                        stable.stream()
+                                .filter(GroupCoordination::hasUnstable)
+                                .forEach(group -> history.onUnstableOffsets(group.groupId()));
+                        return CompletableFuture.completedFuture(stable);
+                    }
+                    return readUnstable(caller, asked, new ArrayList<>(stable));
+                });
+    }
+
+    /** The same for one group. */
     public CompletableFuture<OffsetFetchResponseGroup> fetchOffsets(
             GroupRequestContext caller, OffsetFetchRequestGroup request, boolean requireStable) {
-        CompletableFuture<OffsetFetchResponseGroup> stable =
-                ask(service -> service.fetchOffsets(caller.asContext(), request, true));
-        CompletableFuture<OffsetFetchResponseGroup> answer = requireStable
-                ? stable.thenApply(found -> {
-                    if (hasUnstable(found)) {
-                        history.onUnstableOffsets(request.groupId());
-                    }
-                    return found;
-                })
-                : stable.exceptionally(failure -> null)
-                        .thenCompose(found -> found == null || hasUnstable(found)
-                                ? ask(service -> service.fetchOffsets(caller.asContext(), request, false))
-                                : CompletableFuture.completedFuture(found));
-        return answer
-                // The library answers errors of this one operation as a failure, unlike all others.
-                .exceptionally(
-                failure -> OffsetFetchResponse.groupError(request, Errors.forException(failure), caller.apiVersion()));
+        return fetchOffsets(caller, List.of(request), requireStable).thenApply(answers -> answers.get(0));
+    }
+
+    /** Replaces each answer that has an unstable offset. */
+    private CompletableFuture<List<OffsetFetchResponseGroup>> readUnstable(
+            GroupRequestContext caller, List<OffsetFetchRequestGroup> asked, List<OffsetFetchResponseGroup> answers) {
+        CompletableFuture<?>[] reads = IntStream.range(0, asked.size())
+                .filter(place -> hasUnstable(answers.get(place)))
+                .mapToObj(place -> readOffsets(caller, asked.get(place))
+                        .exceptionally(failure -> OffsetFetchResponse.groupError(
+                                asked.get(place), Errors.forException(failure), caller.apiVersion()))
+                        .thenAccept(answer -> answers.set(place, answer)))
+                .toArray(CompletableFuture<?>[]::new);
+        return CompletableFuture.allOf(reads).thenApply(all -> answers);
     }
 
     /** The offsets as of the high watermark. Unlike {@link #fetchOffsets}, it waits for no write. Fails with its error. */

@@ -25,8 +25,9 @@ import org.apache.kafka.server.util.timer.Timer;
 
 /** Puts the library's group coordinator together. Its own builder takes no {@link GroupShardBuilder}. */
 record GroupEngine(int nodeId, GroupShardBuilder.Shared shared, Timer timer, CoordinatorRuntimeMetrics metrics) {
-    /** @param forgetExpired begins a round of the expiry of offsets and groups in all shards */
-    record Started(GroupCoordinatorService service, Runnable forgetExpired) {}
+    /** The runtime is for what the service has no method for. */
+    record Started(
+            GroupCoordinatorService service, CoordinatorRuntime<GroupCoordinatorShard, CoordinatorRecord> runtime) {}
 
     /** Starts its threads. */
     Started start(
@@ -62,9 +63,7 @@ record GroupEngine(int nodeId, GroupShardBuilder.Shared shared, Timer timer, Coo
                 .withLogPrefix(name)
                 .withLogContext(log)
                 .build();
-        return new Started(
-                GroupShardBuilder.service(shared, runtime, log, timer, shareStates, logEnds),
-                () -> runtime.scheduleWriteAllOperation("ForgetExpired", GroupCoordinatorShard::cleanupGroupMetadata));
+        return new Started(GroupShardBuilder.service(shared, runtime, log, timer, shareStates, logEnds), runtime);
     }
 
     /** They match the patterns of subscriptions. */

@@ -1,18 +1,11 @@
 package io.highwater.coordination.runtime;
 
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.OptionalInt;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
-import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.common.utils.internals.KafkaThread;
@@ -104,40 +97,13 @@ public abstract class ShardCoordinator<S extends CoordinatorShard<CoordinatorRec
         return write(operation, id, shard -> new CoordinatorResult<>(List.of(), question.apply(shard)));
     }
 
-    /**
-     * The same for many ids, with one event for each shard.
-     *
-     * @param ifFailed the answer for an id whose shard cannot be read
-     */
-    protected final <T> CompletableFuture<Map<String, T>> readEach(
-            String operation,
-            Set<String> ids,
-            BiFunction<S, String, T> question,
-            BiFunction<String, Throwable, T> ifFailed) {
+    /** The same for many ids, with the answers in their order. */
+    protected final <T> CompletableFuture<List<T>> readEach(ShardReads<S, String, T> reads, List<String> ids) {
         if (ids.isEmpty()) {
-            return CompletableFuture.completedFuture(Map.of());
+            return CompletableFuture.completedFuture(List.of());
         }
-        CompletableFuture<Map<String, T>> answers = ask(runtime -> {
-            List<CompletableFuture<Map<String, T>>> shards = new ArrayList<>();
-            ids.stream().collect(Collectors.groupingBy(this::owner)).forEach((owner, own) -> {
-                CompletableFuture<Map<String, T>> read = runtime.scheduleWriteOperation(
-                        operation,
-                        owner,
-                        shard -> new CoordinatorResult<>(List.of(), each(own, id -> question.apply(shard, id))));
-                shards.add(read.exceptionally(failure -> each(own, id -> ifFailed.apply(id, failure))));
-            });
-            return CompletableFuture.allOf(shards.toArray(new CompletableFuture<?>[0]))
-                    .thenApply(all -> {
-                        Map<String, T> merged = new HashMap<>(2 * ids.size());
-                        shards.forEach(shard -> merged.putAll(shard.join()));
-                        return merged;
-                    });
-        });
-        return answers.exceptionally(failure -> each(ids, id -> ifFailed.apply(id, failure)));
-    }
-
-    private static <T> Map<String, T> each(Collection<String> ids, Function<String, T> answer) {
-        return ids.stream().collect(Collectors.toMap(id -> id, answer));
+        return ask(runtime -> reads.ask(runtime, stateTopic().name(), partitionCount, ids))
+                .exceptionally(failure -> reads.failed(ids, failure));
     }
 
     /** Reads all shards of this broker. Fails if one of them is still being loaded. */

@@ -4,6 +4,7 @@ import io.highwater.coordination.runtime.CoordinatorTime;
 import io.highwater.coordination.runtime.RecordWeight;
 import io.highwater.coordination.runtime.ShardContext;
 import io.highwater.coordination.runtime.ShardCoordinator;
+import io.highwater.coordination.runtime.ShardReads;
 import io.highwater.coordination.runtime.StateRoom;
 import io.highwater.coordination.runtime.StateTopic;
 import io.highwater.coordination.runtime.StateTopicSettings;
@@ -405,13 +406,15 @@ public final class TransactionCoordination extends ShardCoordinator<TransactionS
                 .exceptionally(failure -> undescribed(id, errorOf(failure)));
     }
 
-    /** The same for many ids. */
-    public CompletableFuture<Map<String, DescribeTransactionsResponseData.TransactionState>> describe(Set<String> ids) {
+    /** The same for many ids, in their order. */
+    public CompletableFuture<List<DescribeTransactionsResponseData.TransactionState>> describe(List<String> ids) {
         return readEach(
-                "DescribeTransactions",
-                ids,
-                TransactionCoordination::described,
-                (id, failure) -> undescribed(id, errorOf(failure)));
+                new ShardReads<>(
+                        "DescribeTransactions",
+                        id -> id,
+                        TransactionCoordination::described,
+                        (id, failure) -> undescribed(id, errorOf(failure))),
+                ids);
     }
 
     private static DescribeTransactionsResponseData.TransactionState described(TransactionShard shard, String id) {
@@ -438,7 +441,7 @@ public final class TransactionCoordination extends ShardCoordinator<TransactionS
                 new ListTransactionsResponseData().setErrorCode(errorOf(failure).code()));
     }
 
-    private CompletableFuture<List<Map<String, TransactionState>>> allIds() {
+    private CompletableFuture<List<List<Map.Entry<String, TransactionState>>>> allIds() {
         return isInUse()
                 ? readAll("ListTransactions", (shard, committedOffset) -> shard.all(committedOffset))
                 : CompletableFuture.completedFuture(List.of());
@@ -454,7 +457,7 @@ public final class TransactionCoordination extends ShardCoordinator<TransactionS
         }
         return readAll(
                         "OpenTransactions",
-                        (shard, committedOffset) -> shard.all(committedOffset).entrySet().stream()
+                        (shard, committedOffset) -> shard.all(committedOffset).stream()
                                 .filter(each -> each.getValue().status().isOpen())
                                 .sorted(Comparator.comparingLong(
                                         each -> each.getValue().startedAtMs()))

@@ -462,9 +462,9 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
     }
 
     /** The committed state of all ids. */
-    Map<String, TransactionState> all(long committedOffset) {
-        Map<String, TransactionState> all = new HashMap<>();
-        transactions.entrySet(committedOffset).forEach(entry -> all.put(entry.getKey(), entry.getValue()));
+    List<Map.Entry<String, TransactionState>> all(long committedOffset) {
+        List<Map.Entry<String, TransactionState>> all = new ArrayList<>();
+        transactions.entrySet(committedOffset).forEach(all::add);
         return all;
     }
 

@@ -60,7 +60,11 @@ abstract class GroupsFixture {
     }
 
     static void awaitLoaded(GroupCoordination groups) {
-        GroupClient client = new GroupClient(groups, "any");
+        awaitLoaded(groups, "any");
+    }
+
+    static void awaitLoaded(GroupCoordination groups, String groupId) {
+        GroupClient client = new GroupClient(groups, groupId);
         await().pollInterval(Duration.ofMillis(5)).until(() -> client.fetchError() == Errors.NONE);
     }
 

@@ -12,7 +12,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -95,7 +94,7 @@ class TransactionCoordinationTest {
                 .anySatisfy(marker -> assertThat(marker.coordinatorEpoch()).isEqualTo(epoch));
         assertThat(add(end.producerId(), end.producerEpoch(), ADD)).containsValues(Errors.NONE);
         assertThat(get(former.describe(ID)).errorCode()).isEqualTo(Errors.NOT_COORDINATOR.code());
-        assertThat(get(former.describe(Set.of(ID, "other"))).values())
+        assertThat(get(former.describe(List.of(ID, "other"))))
                 .extracting(state -> Errors.forCode(state.errorCode()))
                 .containsExactly(Errors.NOT_COORDINATOR, Errors.NOT_COORDINATOR);
     }

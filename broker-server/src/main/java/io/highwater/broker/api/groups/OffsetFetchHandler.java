@@ -10,14 +10,17 @@ import io.highwater.controlplane.access.Access;
 import io.highwater.coordination.group.GroupCoordination;
 import io.vertx.core.Future;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
+import java.util.Objects;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopic;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopics;
+import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponsePartitions;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseTopics;
@@ -42,6 +45,12 @@ final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequestData> {
     private final Supplier<ClusterImage> image;
     private final PartitionsPerRequest limit;
 
+    /** @param allowed what the coordinator is asked; null if the client may not describe the group */
+    private record GroupFetch(
+            OffsetFetchRequestGroup asked,
+            @Nullable OffsetFetchRequestGroup allowed,
+            List<OffsetFetchResponseTopics> refused) {}
+
     OffsetFetchHandler(GroupCoordination groups, Supplier<ClusterImage> image) {
         this.groups = groups;
         this.image = image;
@@ -60,19 +69,44 @@ final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequestData> {
         if (refusal != null) {
             return Future.failedFuture(refusal);
         }
-        List<CompletableFuture<OffsetFetchResponseGroup>> answers = new ArrayList<>(asked.size());
-        for (OffsetFetchRequestGroup group : asked) {
-            answers.add(fetch(request, group, body.requireStable())
-                    .thenApply(answer -> answer.errorCode() == Errors.NONE.code()
-                            ? answer
-                            : OffsetFetchResponse.groupError(
-                                    group, Errors.forCode(answer.errorCode()), request.version())));
+        List<GroupFetch> fetches =
+                asked.stream().map(group -> check(request, group)).toList();
+        List<OffsetFetchRequestGroup> allowed = fetches.stream()
+                .map(GroupFetch::allowed)
+                .filter(Objects::nonNull)
+                .toList();
+        // The topics of a whole group are authorized once they are known.
+        Executor threads = allowed.stream().anyMatch(OffsetFetchRequest::requestAllOffsets)
+                ? request.authorizerThreads()
+                : Runnable::run;
+        return GroupApi.answer(groups.fetchOffsets(GroupApi.caller(request), allowed, body.requireStable())
+                .thenApplyAsync(found -> response(request, fetches, found.iterator()), threads));
+    }
+
+    /** @param found the offsets of the groups that are allowed */
+    private OffsetFetchResponseData response(
+            ApiRequest request, List<GroupFetch> fetches, Iterator<OffsetFetchResponseGroup> found) {
+        List<OffsetFetchResponseGroup> answers = new ArrayList<>(fetches.size());
+        for (GroupFetch fetch : fetches) {
+            answers.add(
+                    fetch.allowed() == null
+                            ? OffsetFetchResponse.groupError(
+                                    fetch.asked(), Errors.GROUP_AUTHORIZATION_FAILED, request.version())
+                            : answer(request, fetch, found.next()));
         }
-        return GroupApi.answer(CompletableFuture.allOf(answers.toArray(new CompletableFuture<?>[0]))
-                .thenApply(all -> new OffsetFetchResponse.Builder(
-                                answers.stream().map(CompletableFuture::join).toList())
-                        .build(request.version())
-                        .data()));
+        return new OffsetFetchResponse.Builder(answers).build(request.version()).data();
+    }
+
+    private OffsetFetchResponseGroup answer(ApiRequest request, GroupFetch fetch, OffsetFetchResponseGroup found) {
+        if (found.errorCode() != Errors.NONE.code()) {
+            return OffsetFetchResponse.groupError(fetch.asked(), Errors.forCode(found.errorCode()), request.version());
+        }
+        if (fetch.asked().topics() == null) {
+            return found.setTopics(visible(request, found.topics(), OffsetFetchRequest.useTopicIds(request.version())));
+        }
+        List<OffsetFetchResponseTopics> topics = new ArrayList<>(found.topics());
+        topics.addAll(fetch.refused());
+        return found.setTopics(topics);
     }
 
     private static OffsetFetchRequestGroup onlyGroup(OffsetFetchRequestData body) {
@@ -90,21 +124,14 @@ final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequestData> {
         return group;
     }
 
-    private CompletableFuture<OffsetFetchResponseGroup> fetch(
-            ApiRequest request, OffsetFetchRequestGroup group, boolean requireStable) {
-        Access access = Access.toGroup(AclOperation.DESCRIBE, group.groupId());
-        if (!request.allows(access)) {
-            return CompletableFuture.completedFuture(new OffsetFetchResponseGroup()
-                    .setGroupId(group.groupId())
-                    .setErrorCode(access.errorIfDenied().code()));
+    private GroupFetch check(ApiRequest request, OffsetFetchRequestGroup group) {
+        if (!request.allows(Access.toGroup(AclOperation.DESCRIBE, group.groupId()))) {
+            return new GroupFetch(group, null, List.of());
+        }
+        if (group.topics() == null) {
+            return new GroupFetch(group, group, List.of());
         }
         boolean byId = OffsetFetchRequest.useTopicIds(request.version());
-        if (group.topics() == null) {
-            return groups.fetchOffsets(GroupApi.caller(request), group, requireStable)
-                    .thenApplyAsync(
-                            answer -> answer.setTopics(visible(request, answer.topics(), byId)),
-                            request.authorizerThreads());
-        }
         List<OffsetFetchResponseTopics> refused = new ArrayList<>();
         List<OffsetFetchRequestTopics> allowed = new ArrayList<>(group.topics().size());
         ClusterImage now = image.get();
@@ -119,15 +146,7 @@ final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequestData> {
                 allowed.add(view == null ? topic : topic.setName(view.name()).setTopicId(view.id()));
             }
         }
-        return groups.fetchOffsets(GroupApi.caller(request), group.duplicate().setTopics(allowed), requireStable)
-                .thenApply(answer -> {
-                    if (answer.errorCode() == Errors.NONE.code() && !refused.isEmpty()) {
-                        List<OffsetFetchResponseTopics> topics = new ArrayList<>(answer.topics());
-                        topics.addAll(refused);
-                        answer.setTopics(topics);
-                    }
-                    return answer;
-                });
+        return new GroupFetch(group, group.duplicate().setTopics(allowed), refused);
     }
 
     private static Access describe(String topic) {

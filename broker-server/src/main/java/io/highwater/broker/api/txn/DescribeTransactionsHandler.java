@@ -7,9 +7,8 @@ import io.highwater.broker.coordinator.txn.OutcomeQuery;
 import io.highwater.controlplane.access.Access;
 import io.highwater.coordination.txn.TransactionCoordination;
 import io.vertx.core.Future;
-import java.util.Objects;
-import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.ArrayList;
+import java.util.List;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.DescribeTransactionsRequestData;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData;
@@ -36,19 +35,26 @@ final class DescribeTransactionsHandler implements ApiHandler<DescribeTransactio
         if (OutcomeQuery.isIn(body) && request.allows(Access.toCluster(AclOperation.CLUSTER_ACTION))) {
             return TransactionApis.answer(OutcomeQuery.of(body).answerBy(transactions));
         }
-        Set<String> allowed = body.transactionalIds().stream()
+        List<String> ids = body.transactionalIds();
+        List<String> allowed = ids.stream()
                 .filter(id -> request.allows(Access.toTransactions(AclOperation.DESCRIBE, id)))
-                .collect(Collectors.toSet());
+                .toList();
         return TransactionApis.answer(transactions
                 .describe(allowed)
-                .thenApplyAsync(
-                        states -> new DescribeTransactionsResponseData()
-                                .setTransactionStates(body.transactionalIds().stream()
-                                        .map(id -> visible(
-                                                request,
-                                                Objects.requireNonNullElseGet(states.get(id), () -> denied(id))))
-                                        .toList()),
-                        request.authorizerThreads()));
+                .thenApplyAsync(states -> response(request, ids, states), request.authorizerThreads()));
+    }
+
+    /** @param allowed the states of some of the ids, in the same order */
+    private static DescribeTransactionsResponseData response(
+            ApiRequest request, List<String> ids, List<TransactionState> allowed) {
+        List<TransactionState> states = new ArrayList<>(ids.size());
+        int next = 0;
+        for (String id : ids) {
+            boolean isAllowed =
+                    next < allowed.size() && allowed.get(next).transactionalId().equals(id);
+            states.add(isAllowed ? visible(request, allowed.get(next++)) : denied(id));
+        }
+        return new DescribeTransactionsResponseData().setTransactionStates(states);
     }
 
     private static TransactionState denied(String id) {
