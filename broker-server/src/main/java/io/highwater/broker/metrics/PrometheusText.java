@@ -39,6 +39,7 @@ final class PrometheusText extends SeriesWriter {
     /** For each of them, the length of the line up to its end. */
     private final int[] lastEnds = new int[MAX_COPIED_LABELS];
 
+    /** How many of them there are. */
     private int lastCount;
 
     /** @param replicas as this scrape has found them */
@@ -108,7 +109,7 @@ final class PrometheusText extends SeriesWriter {
 
     private PrometheusText partitionLabels(String topic, int partition) {
         topicLabel[1] = topic;
-        return labels("", topicLabel).verbatim(PARTITION_LABEL).decimal(partition);
+        return beginLine("", topicLabel).verbatim(PARTITION_LABEL).decimal(partition);
     }
 
     private PrometheusText partitionLabels(String topic, int partition, String label, int labelValue) {
@@ -121,11 +122,11 @@ final class PrometheusText extends SeriesWriter {
     }
 
     private PrometheusText labelled(String suffix, String... labels) {
-        return labels(suffix, labels).put('}', labels.length > 0).put(' ');
+        return beginLine(suffix, labels).put('}', labels.length > 0).put(' ');
     }
 
-    /** Begins a line, and leaves its labels open. */
-    private PrometheusText labels(String suffix, String[] labels) {
+    /** Writes the name and the labels, without the closing brace. */
+    private PrometheusText beginLine(String suffix, String[] labels) {
         int copied = copyBeginning(suffix, labels);
         if (copied == 0) {
             lastLineAt = used;

@@ -476,7 +476,7 @@ public final class GroupCoordination extends Coordinator<GroupCoordinatorService
                                 .forEach(group -> history.onUnstableOffsets(group.groupId()));
                         return CompletableFuture.completedFuture(stable);
                     }
-                    return readUnstable(caller, asked, new ArrayList<>(stable));
+                    return replaceUnstable(caller, asked, stable);
                 });
     }
 
@@ -486,8 +486,8 @@ public final class GroupCoordination extends Coordinator<GroupCoordinatorService
         return fetchOffsets(caller, List.of(request), requireStable).thenApply(answers -> answers.get(0));
     }
 
-    /** Replaces each answer that has an unstable offset. */
-    private CompletableFuture<List<OffsetFetchResponseGroup>> readUnstable(
+    /** Replaces each answer that has an unstable offset by the offsets as of the high watermark. */
+    private CompletableFuture<List<OffsetFetchResponseGroup>> replaceUnstable(
             GroupRequestContext caller, List<OffsetFetchRequestGroup> asked, List<OffsetFetchResponseGroup> answers) {
         CompletableFuture<?>[] reads = IntStream.range(0, asked.size())
                 .filter(place -> hasUnstable(answers.get(place)))

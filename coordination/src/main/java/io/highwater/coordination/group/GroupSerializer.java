@@ -43,7 +43,7 @@ final class GroupSerializer extends GroupCoordinatorRecordSerde {
             last.key = key.duplicate();
         }
         byte[] bytes = last.keyBytes.clone();
-        ByteBuffer.wrap(bytes).putInt(bytes.length - Integer.BYTES, key.partition());
+        ByteBuffer.wrap(bytes).putInt(bytes.length - Integer.BYTES, key.partition()); // the last field
         return bytes;
     }
 

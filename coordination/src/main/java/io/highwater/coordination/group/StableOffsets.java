@@ -28,8 +28,7 @@ final class StableOffsets {
 
     private static Errors errorOf(OffsetFetchRequestGroup group, Throwable failure) {
         return switch (Errors.forException(failure)) {
-            // The library's usual error for these is COORDINATOR_NOT_AVAILABLE, which consumers before 3.9 do not
-            // retry.
+            // Consumers before 3.9 do not retry the usual error for these, COORDINATOR_NOT_AVAILABLE.
             case UNKNOWN_TOPIC_OR_PARTITION, NOT_ENOUGH_REPLICAS, REQUEST_TIMED_OUT -> Errors.NOT_COORDINATOR;
             default ->
                 CoordinatorOperationExceptionHelper.handleOperationException(

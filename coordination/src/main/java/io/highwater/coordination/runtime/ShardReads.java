@@ -26,7 +26,7 @@ import org.apache.kafka.coordinator.common.runtime.CoordinatorShard;
  */
 public record ShardReads<S extends CoordinatorShard<CoordinatorRecord>, Q, T>(
         String operation, Function<Q, String> idOf, BiFunction<S, Q, T> answer, BiFunction<Q, Throwable, T> ifFailed) {
-    /** The answers, in the order of the questions. */
+    /** The answers, in the order of the questions, in a list that may be changed. */
     public CompletableFuture<List<T>> ask(
             CoordinatorRuntime<S, CoordinatorRecord> runtime, String topic, int partitions, List<Q> questions) {
         Map<Integer, List<Integer>> placesByShard = new HashMap<>();
@@ -38,14 +38,14 @@ public record ShardReads<S extends CoordinatorShard<CoordinatorRecord>, Q, T>(
         List<T> answers = new ArrayList<>(Collections.nCopies(questions.size(), null));
         List<CompletableFuture<?>> shards = new ArrayList<>();
         placesByShard.forEach((partition, places) -> {
-            CompletableFuture<Boolean> read =
+            CompletableFuture<Void> read =
                     runtime.scheduleWriteOperation(operation, new TopicPartition(topic, partition), shard -> {
                         places.forEach(place -> answers.set(place, answerOf(shard, questions.get(place))));
-                        return new CoordinatorResult<>(List.of(), true);
+                        return new CoordinatorResult<>(List.of());
                     });
             shards.add(read.exceptionally(failure -> {
                 places.forEach(place -> answers.set(place, ifFailed.apply(questions.get(place), failure)));
-                return false;
+                return null;
             }));
         });
         return CompletableFuture.allOf(shards.toArray(new CompletableFuture<?>[0]))

@@ -36,20 +36,11 @@ record StateKey(long owner, long rest) {
     }
 
     private static long hash(long seed, ByteBuffer bytes, int from, int to) {
-        long hash = mix(seed, to - from);
-        int at = from;
-        // Not eight at a time: a difference in the highest bit of one word could be undone by the next.
-        for (; at + Integer.BYTES <= to; at += Integer.BYTES) {
-            hash = mix(hash, bytes.getInt(at));
-        }
-        for (; at < to; at++) {
-            hash = mix(hash, bytes.get(at));
+        long hash = seed;
+        for (int i = from; i < to; i++) {
+            hash = (hash ^ (bytes.get(i) & 0xff)) * MULTIPLIER;
+            hash ^= hash >>> Integer.SIZE;
         }
         return hash;
-    }
-
-    private static long mix(long hash, int word) {
-        long product = (hash ^ Integer.toUnsignedLong(word)) * MULTIPLIER;
-        return product ^ (product >>> Integer.SIZE);
     }
 }

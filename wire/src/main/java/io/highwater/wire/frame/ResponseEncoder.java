@@ -60,7 +60,7 @@ public final class ResponseEncoder {
         try {
             header.addSize(size, cache, headerVersion);
             addSize(body, size, cache, version, maxFieldBytes);
-            writer = new ResponsePartsWriter(allocator.directBuffer(Integer.BYTES + size.sizeExcludingZeroCopy()));
+            writer = new ResponsePartsWriter(allocator, Integer.BYTES + size.sizeExcludingZeroCopy());
             writer.writeInt(size.totalSize());
             header.write(writer, cache, headerVersion);
             body.write(writer, cache, version);

@@ -1,6 +1,7 @@
 package io.highwater.wire.frame;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.util.ReferenceCounted;
 import java.nio.ByteBuffer;
@@ -33,10 +34,10 @@ final class ResponsePartsWriter implements Writable {
 
     private int writtenBytes;
 
-    /** @param fields with room for all fields; ownership passes to this writer */
-    ResponsePartsWriter(ByteBuf fields) {
-        this.fields = fields;
-        this.staged = ByteBuffer.allocate(Math.min(fields.writableBytes(), MAX_STAGED_BYTES) + NUMBER_BYTES);
+    /** @param fieldBytes the size of all fields */
+    ResponsePartsWriter(ByteBufAllocator allocator, int fieldBytes) {
+        this.staged = ByteBuffer.allocate(Math.min(fieldBytes, MAX_STAGED_BYTES) + NUMBER_BYTES);
+        this.fields = allocator.directBuffer(fieldBytes); // last, so that no failure leaks it
     }
 
     /**

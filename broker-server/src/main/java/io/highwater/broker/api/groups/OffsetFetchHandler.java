@@ -32,8 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Returns the committed offsets of partitions, or of a whole group if topics is null, as far as the client may describe
- * the topics. Topics that are given by name need not exist. Waits only if the client wants stable offsets, until
- * earlier commits are done.
+ * the topics. Topics that are given by name need not exist. Waits until earlier commits are done.
  *
  * <p>v2: all topics; an error for the whole request. v5: leader epochs. v7: stable offsets. v8: several groups. v9:
  * member epochs (KIP-848). v10: topic ids.

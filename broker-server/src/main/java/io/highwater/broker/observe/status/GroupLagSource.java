@@ -31,6 +31,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The groups that this broker coordinates and how far they lag, for metrics. Committed offsets are read first and high
@@ -62,9 +63,11 @@ public final class GroupLagSource implements GroupMetrics.View {
     private CompletableFuture<List<CoordinatedGroup>> asked = ANSWERED;
 
     /** A committed offset, and the place for its sample. */
-    private record Reader(Committed committed, List<Offset> samples, int index) {}
-
-    private record Hosted(Partition partition, List<Reader> readers) {}
+    private record Lag(Committed committed, List<Offset> samples, int index) {
+        void set(Offset sample) {
+            samples.set(index, sample);
+        }
+    }
 
     /** Asks nothing yet. */
     public GroupLagSource(
@@ -111,70 +114,76 @@ public final class GroupLagSource implements GroupMetrics.View {
 
     private List<GroupSample> samples(List<CoordinatedGroup> found) {
         List<GroupSample> samples = new ArrayList<>(found.size());
-        Map<TopicPartition, List<Reader>> readers = new HashMap<>();
+        Map<TopicPartition, List<Lag>> byPartition = new HashMap<>();
         for (CoordinatedGroup group : found) {
             List<Offset> offsets = new ArrayList<>(group.committed().size());
             for (Committed each : group.committed()) {
-                readers.computeIfAbsent(new TopicPartition(each.topic(), each.partition()), first -> new ArrayList<>())
-                        .add(new Reader(each, offsets, offsets.size()));
+                byPartition
+                        .computeIfAbsent(new TopicPartition(each.topic(), each.partition()), first -> new ArrayList<>())
+                        .add(new Lag(each, offsets, offsets.size()));
                 offsets.add(new Offset(each.topic(), each.partition(), each.offset(), -1, -1));
             }
             samples.add(new GroupSample(group.id(), Math.max(0, group.members()), offsets));
         }
-        List<Hosted> here = new ArrayList<>();
-        Set<Position> away = new HashSet<>();
-        readers.forEach((name, ofPartition) -> {
-            Partition partition =
-                    partitions.lookup(name.topic(), name.partition()).partition();
-            boolean isBehind = elsewhere.isBehindHere(name.topic(), name.partition());
-            for (Reader each : ofPartition) {
-                if (partition == null || isBehind || isDeletedHere(partition, each.committed)) {
-                    away.add(position(each.committed));
-                }
-            }
-            if (partition != null) {
-                here.add(new Hosted(partition, ofPartition));
-            }
-        });
-        Map<Position, Unread> answers = elsewhere.of(away, LEADER_PATIENCE_MS);
-        if (!answers.isEmpty()) {
-            readers.values().forEach(ofPartition -> ofPartition.removeIf(each -> fillIn(each, answers)));
-        }
-        // In random order, so that each partition gets its turn.
-        Collections.shuffle(here);
-        long stopAtMs = clock.monotonicMs() + MAX_READING_MS;
-        here.forEach(each -> fillIn(each.partition, each.readers, clock.monotonicMs() < stopAtMs));
+        fillIn(byPartition, elsewhere.of(positionsForLeaders(byPartition), LEADER_PATIENCE_MS));
         return samples;
     }
 
     /** A follower applies retention by itself, so it may have deleted records that the leader still serves. */
-    private static boolean isDeletedHere(Partition partition, Committed committed) {
-        return !partition.role().leading() && committed.offset() < partition.logStartOffset();
+    private Set<Position> positionsForLeaders(Map<TopicPartition, List<Lag>> byPartition) {
+        Set<Position> positions = new HashSet<>();
+        byPartition.forEach((name, lags) -> {
+            Partition partition = hosted(name);
+            boolean isBehind = elsewhere.isBehindHere(name.topic(), name.partition());
+            for (Lag each : lags) {
+                if (partition == null
+                        || isBehind
+                        || (!partition.role().leading() && each.committed.offset() < partition.logStartOffset())) {
+                    positions.add(position(each.committed));
+                }
+            }
+        });
+        return positions;
     }
 
-    /** Returns whether its leader has answered. */
-    private boolean fillIn(Reader reader, Map<Position, Unread> answers) {
-        Unread unread = answers.get(position(reader.committed));
-        if (unread != null) {
-            reader.samples.set(reader.index, offset(reader.committed, unread.range(), unread.timestampMs()));
+    /** Partition by partition, so that each segment is opened once. In random order, so that each gets its turn. */
+    private void fillIn(Map<TopicPartition, List<Lag>> byPartition, Map<Position, Unread> ofLeaders) {
+        List<Map.Entry<TopicPartition, List<Lag>>> order = new ArrayList<>(byPartition.entrySet());
+        Collections.shuffle(order);
+        long stopAtMs = clock.monotonicMs() + MAX_READING_MS;
+        for (Map.Entry<TopicPartition, List<Lag>> entry : order) {
+            List<Lag> unanswered = new ArrayList<>();
+            for (Lag each : entry.getValue()) {
+                Unread unread = ofLeaders.isEmpty() ? null : ofLeaders.get(position(each.committed));
+                if (unread == null) {
+                    unanswered.add(each);
+                } else {
+                    each.set(offset(each.committed, unread.range(), unread.timestampMs()));
+                }
+            }
+            Partition partition = unanswered.isEmpty() ? null : hosted(entry.getKey());
+            if (partition != null) {
+                readHere(partition, unanswered, clock.monotonicMs() < stopAtMs);
+            }
         }
-        return unread != null;
     }
 
-    /** All groups at once, so that each segment is opened once. */
-    private void fillIn(Partition partition, List<Reader> readers, boolean mayRead) {
-        readers.sort(Comparator.comparingLong(each -> each.committed.offset()));
+    private void readHere(Partition partition, List<Lag> lags, boolean mayRead) {
+        lags.sort(Comparator.comparingLong(each -> each.committed.offset()));
         LogRange range = new LogRange(partition.logStartOffset(), partition.highWatermark());
-        long[] offsets = new long[readers.size()];
-        Arrays.setAll(offsets, i -> Math.max(readers.get(i).committed.offset(), range.logStartOffset()));
+        long[] offsets = new long[lags.size()];
+        Arrays.setAll(offsets, i -> Math.max(lags.get(i).committed.offset(), range.logStartOffset()));
         long[] timestampsMs = times.of(
                 partition.log(),
                 offsets,
                 at -> mayRead && at < range.highWatermark() ? partition.remote().timestampAt(at) : -1);
         for (int i = 0; i < offsets.length; i++) {
-            Reader each = readers.get(i);
-            each.samples.set(each.index, offset(each.committed, range, timestampsMs[i]));
+            lags.get(i).set(offset(lags.get(i).committed, range, timestampsMs[i]));
         }
+    }
+
+    private @Nullable Partition hosted(TopicPartition name) {
+        return partitions.lookup(name.topic(), name.partition()).partition();
     }
 
     private Offset offset(Committed committed, LogRange range, long timestamp) {
