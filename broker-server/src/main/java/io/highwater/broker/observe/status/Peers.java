@@ -17,7 +17,7 @@ public interface Peers {
      */
     CompletionStage<@Nullable InspectionResponse> ask(BrokerView broker, InspectionRequest request);
 
-    /** The same with a longer wait, and also if the broker was silent a moment ago. For answers that blame a broker. */
+    /** The same with a longer wait, and also if the broker was silent a moment ago. For when silence would mislead. */
     default CompletionStage<@Nullable InspectionResponse> askPatiently(BrokerView broker, InspectionRequest request) {
         return ask(broker, request);
     }

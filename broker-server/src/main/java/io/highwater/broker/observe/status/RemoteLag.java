@@ -39,6 +39,9 @@ final class RemoteLag {
     /** To one leader in one go, of {@link InspectionRequest#MOST_POSITIONS} each; what is beyond is not asked. */
     static final int MOST_QUESTIONS = 4;
 
+    /** For an answer that no earlier one can stand in for. Both nodes may have just started, and be slow. */
+    private static final long FIRST_ANSWER_MS = 3_000;
+
     private final int nodeId;
     private final Supplier<ClusterImage> image;
     private final Peers peers;
@@ -55,6 +58,9 @@ final class RemoteLag {
 
     /** The timestamp of the group's next record, which has this offset; -1 if there was none yet. */
     private record Dated(@Nullable Uuid topicId, long offset, long timestampMs, long readAtMs) {}
+
+    /** @param first those of them that are about a partition of which nothing is known yet */
+    private record Questions(List<CompletableFuture<?>> all, List<CompletableFuture<?>> first) {}
 
     /** Asks nothing yet. */
     RemoteLag(int nodeId, Supplier<ClusterImage> image, Peers peers, LongSupplier monotonicMs) {
@@ -75,7 +81,8 @@ final class RemoteLag {
     }
 
     /**
-     * Asks, and waits for at most {@code patienceMs}.
+     * Asks, and waits for at most {@code patienceMs}. It then waits up to {@link #FIRST_ANSWER_MS} for leaders that are
+     * asked about a partition for the first time, unless they are known to be silent.
      *
      * @return what is known of these; others are missing
      */
@@ -84,7 +91,9 @@ final class RemoteLag {
         if (positions.isEmpty()) {
             return Map.of();
         }
-        await(ask(positions), patienceMs);
+        Questions questions = ask(positions);
+        await(questions.all, patienceMs);
+        await(questions.first, FIRST_ANSWER_MS);
         Map<Position, Unread> known = new HashMap<>();
         for (Position each : positions) {
             Unread unread = known(each);
@@ -112,7 +121,7 @@ final class RemoteLag {
                 dated == null ? -1 : dated.timestampMs);
     }
 
-    private CompletableFuture<?> ask(Set<Position> positions) {
+    private Questions ask(Set<Position> positions) {
         ClusterImage now = image.get();
         Map<Integer, List<Position>> byLeader = new HashMap<>();
         for (Position each : positions) {
@@ -128,20 +137,30 @@ final class RemoteLag {
                         each -> readAtMs.getOrDefault(each, Long.MIN_VALUE))
                 .thenComparing(Position::topic)
                 .thenComparingInt(Position::partition);
-        List<CompletableFuture<?>> asked = new ArrayList<>();
+        Questions asked = new Questions(new ArrayList<>(), new ArrayList<>());
         byLeader.forEach((id, led) -> {
             led.sort(order);
             BrokerView leader = now.broker(id);
             for (int from = 0, i = 0; leader != null && from < led.size() && i < MOST_QUESTIONS; i++) {
                 int to = Math.min(led.size(), from + InspectionRequest.MOST_POSITIONS);
-                InspectionRequest question = InspectionRequest.positions(List.copyOf(led.subList(from, to)));
-                asked.add(peers.ask(leader, question)
-                        .thenAccept(answer -> learn(answer, now))
-                        .toCompletableFuture());
+                ask(leader, List.copyOf(led.subList(from, to)), now, asked);
                 from = to;
             }
         });
-        return CompletableFuture.allOf(asked.toArray(new CompletableFuture<?>[0]));
+        return asked;
+    }
+
+    private void ask(BrokerView leader, List<Position> positions, ClusterImage now, Questions asked) {
+        InspectionRequest question = InspectionRequest.positions(positions);
+        boolean isFirst = peers.whySilent(leader) == null
+                && positions.stream().anyMatch(each -> !marks.containsKey(partition(each)));
+        CompletableFuture<?> learnt = (isFirst ? peers.askPatiently(leader, question) : peers.ask(leader, question))
+                .thenAccept(answer -> learn(answer, now))
+                .toCompletableFuture();
+        asked.all.add(learnt);
+        if (isFirst) {
+            asked.first.add(learnt);
+        }
     }
 
     private void learn(@Nullable InspectionResponse answer, ClusterImage whenAsked) {
@@ -179,9 +198,10 @@ final class RemoteLag {
         return new PartitionName(position.topic(), position.partition());
     }
 
-    private static void await(CompletableFuture<?> answers, long patienceMs) {
+    private static void await(List<CompletableFuture<?>> answers, long patienceMs) {
         try {
-            answers.get(patienceMs, TimeUnit.MILLISECONDS);
+            CompletableFuture.allOf(answers.toArray(new CompletableFuture<?>[0]))
+                    .get(patienceMs, TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
             return; // what has come is there, and what comes later is for the next time
         } catch (ExecutionException e) {

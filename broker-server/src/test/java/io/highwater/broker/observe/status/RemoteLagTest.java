@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -164,6 +165,41 @@ class RemoteLagTest {
         answers.remove(2);
 
         assertThat(elsewhere.of(Set.of(OF_TWO), PATIENCE_MS)).containsOnly(Map.entry(OF_TWO, ofTwo));
+    }
+
+    /** As after a start. Without that answer, the sums of lags would be too low. */
+    @Test
+    void onlyTheFirstAnswerAboutAPartitionIsAwaitedPatiently() {
+        Unread first = new Unread("second", 0, 7, 2, 9, 500);
+        List<InspectionRequest> patient = new ArrayList<>();
+        here();
+        Peers slow = new Peers() {
+            @Override
+            public CompletionStage<@Nullable InspectionResponse> ask(BrokerView broker, InspectionRequest question) {
+                return CompletableFuture.completedFuture(null);
+            }
+
+            @Override
+            public CompletionStage<@Nullable InspectionResponse> askPatiently(
+                    BrokerView broker, InspectionRequest question) {
+                patient.add(question);
+                return CompletableFuture.supplyAsync(
+                        () -> answer(first),
+                        CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS, Runnable::run));
+            }
+
+            @Override
+            public @Nullable Silence whySilent(BrokerView broker) {
+                return broker.id() == 3 ? new Silence("no answer came", true) : null;
+            }
+        };
+        RemoteLag elsewhere = new RemoteLag(1, image::build, slow, () -> nowMs);
+
+        for (int scrape = 0; scrape < 2; scrape++) {
+            assertThat(elsewhere.of(Set.of(OF_TWO, OF_THREE), 0)).containsOnly(Map.entry(OF_TWO, first));
+        }
+
+        assertThat(patient).containsExactly(InspectionRequest.positions(List.of(OF_TWO)));
     }
 
     @Test
