@@ -70,6 +70,8 @@ enum ColdReader {
     void prepare(TwoDiskCluster cluster) throws IOException {
         if (this == REPAIR) {
             cluster.corrupt(TESTED, topic());
+            // The first attempt reads the segment, and would bring it back into memory after the eviction.
+            cluster.awaitFailedRepair(TESTED, topic());
         }
     }
 

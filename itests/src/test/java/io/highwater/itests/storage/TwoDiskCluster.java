@@ -243,10 +243,19 @@ final class TwoDiskCluster extends ProcessCluster {
 
     /** Reads no record, so that only the repair can wait for the disk. */
     void awaitRepair(int id, String topic) {
+        awaitLine(id, topic, "Repaired segment");
+    }
+
+    /** The node then reads the segment no more until its loss is accepted. */
+    void awaitFailedRepair(int id, String topic) {
+        awaitLine(id, topic, "No replica has a good copy");
+    }
+
+    private void awaitLine(int id, String topic, String text) {
         await().atMost(Duration.ofMillis(TIMEOUT_MS))
                 .until(() -> node(id).console()
                         .lines()
-                        .anyMatch(line -> line.contains(topic + "-0") && line.contains("Repaired segment")));
+                        .anyMatch(line -> line.contains(topic + "-0") && line.contains(text)));
     }
 
     /** Returns the offset that was found. */
