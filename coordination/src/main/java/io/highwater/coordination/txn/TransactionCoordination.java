@@ -441,7 +441,7 @@ public final class TransactionCoordination extends ShardCoordinator<TransactionS
                 new ListTransactionsResponseData().setErrorCode(errorOf(failure).code()));
     }
 
-    private CompletableFuture<List<List<Map.Entry<String, TransactionState>>>> allIds() {
+    private CompletableFuture<List<Map<String, TransactionState>>> allIds() {
         return isInUse()
                 ? readAll("ListTransactions", (shard, committedOffset) -> shard.all(committedOffset))
                 : CompletableFuture.completedFuture(List.of());
@@ -457,7 +457,7 @@ public final class TransactionCoordination extends ShardCoordinator<TransactionS
         }
         return readAll(
                         "OpenTransactions",
-                        (shard, committedOffset) -> shard.all(committedOffset).stream()
+                        (shard, committedOffset) -> shard.all(committedOffset).entrySet().stream()
                                 .filter(each -> each.getValue().status().isOpen())
                                 .sorted(Comparator.comparingLong(
                                         each -> each.getValue().startedAtMs()))

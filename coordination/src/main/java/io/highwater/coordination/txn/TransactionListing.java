@@ -58,12 +58,10 @@ final class TransactionListing {
     }
 
     /** @param shards the ids of each partition */
-    ListTransactionsResponseData answer(Collection<List<Map.Entry<String, TransactionState>>> shards) {
+    ListTransactionsResponseData answer(Collection<Map<String, TransactionState>> shards) {
         List<ListTransactionsResponseData.TransactionState> listed = new ArrayList<>();
         long startNanos = System.nanoTime();
-        shards.forEach(shard -> shard.forEach(entry -> {
-            String id = entry.getKey();
-            TransactionState state = entry.getValue();
+        shards.forEach(shard -> shard.forEach((id, state) -> {
             if (pattern != null && System.nanoTime() - startNanos > MAX_MATCHING_NANOS) {
                 throw new InvalidRegularExpression("it takes too long to match");
             }

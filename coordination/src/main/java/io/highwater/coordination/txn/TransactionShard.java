@@ -461,10 +461,10 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
         return new CoordinatorResult<>(confirms ? List.of(tombstone("")) : List.of(), open);
     }
 
-    /** The committed state of all ids. */
-    List<Map.Entry<String, TransactionState>> all(long committedOffset) {
-        List<Map.Entry<String, TransactionState>> all = new ArrayList<>();
-        transactions.entrySet(committedOffset).forEach(all::add);
+    /** The committed state of all ids. A map, because the library lists an id twice after a change of it was undone. */
+    Map<String, TransactionState> all(long committedOffset) {
+        Map<String, TransactionState> all = new HashMap<>();
+        transactions.entrySet(committedOffset).forEach(entry -> all.put(entry.getKey(), entry.getValue()));
         return all;
     }
 

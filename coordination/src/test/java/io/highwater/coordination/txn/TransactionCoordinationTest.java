@@ -112,6 +112,15 @@ class TransactionCoordinationTest {
     }
 
     @Test
+    void anIdIsListedOnceAfterARefusedWrite() {
+        init(valid(), INIT);
+        log.lead(0, epoch + 1);
+        assertThat(error(valid())).isEqualTo(Errors.NOT_COORDINATOR);
+
+        assertThat(ids(new ListTransactionsRequestData())).containsExactly(ID);
+    }
+
+    @Test
     void impossibleRequestsAreRefused() {
         assertThat(error(new InitProducerIdRequestData().setTransactionTimeoutMs(0)))
                 .isEqualTo(Errors.INVALID_TRANSACTION_TIMEOUT);
