@@ -297,7 +297,7 @@
 
   <properties>
     <!-- The version of Highwater. ManualNamesTest names the snippets that must follow it. -->
-    <revision>0.10.0</revision>
+    <revision>0.11.0</revision>
 
     <maven.compiler.release>17</maven.compiler.release>
     <!-- Only what other projects use is published: the modules with `false`. -->

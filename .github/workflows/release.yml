@@ -1,4 +1,4 @@
-# Builds, tests and publishes the release of a tag such as v0.10.0. docs/internals/releases.md lists the settings.
+# Builds, tests and publishes the release of a tag such as v0.11.0. docs/internals/releases.md lists the settings.
 name: Release
 
 on:

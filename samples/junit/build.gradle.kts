@@ -9,7 +9,7 @@ repositories {
 
 dependencies {
     implementation("org.apache.kafka:kafka-clients:4.4.0")
-    testImplementation("io.highwater:highwater-testkit:0.10.0")
+    testImplementation("io.highwater:highwater-testkit:0.11.0")
     testImplementation("org.junit.jupiter:junit-jupiter:6.1.3")
     testRuntimeOnly("org.junit.platform:junit-platform-launcher")
 }

@@ -14,7 +14,7 @@ dependencies {
     testImplementation("org.springframework.boot:spring-boot-starter-test")
     testImplementation("org.springframework.kafka:spring-kafka-test")
     testImplementation("org.junit.platform:junit-platform-launcher")
-    testImplementation("io.highwater:highwater-spring-kafka-test:0.10.0")
+    testImplementation("io.highwater:highwater-spring-kafka-test:0.11.0")
 }
 
 sourceSets.test {

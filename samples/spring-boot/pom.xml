@@ -28,7 +28,7 @@
     <dependency>
       <groupId>io.highwater</groupId>
       <artifactId>highwater-testkit</artifactId>
-      <version>0.10.0</version>
+      <version>0.11.0</version>
       <scope>test</scope>
     </dependency>
     <!-- Only for the package embedded, whose tests are written for Spring's embedded Kafka. -->
@@ -40,7 +40,7 @@
     <dependency>
       <groupId>io.highwater</groupId>
       <artifactId>highwater-spring-kafka-test</artifactId>
-      <version>0.10.0</version>
+      <version>0.11.0</version>
       <scope>test</scope>
     </dependency>
     <!-- Only for ContainerIT. -->
