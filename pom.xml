@@ -351,10 +351,9 @@
     <!-- The optimising compiler, level 4, pays only in runs of several minutes. -->
     <test.compiler.level>1</test.compiler.level>
     <!-- Assertions are on, so that every invariant is checked. The search for leaks notes no reads and writes: with a
-      stack trace for each, one response can block an event loop. Tests run blocking tasks on the common pool,
-      which has one thread on two cores. -->
+      stack trace for each, one response can block an event loop. -->
     <test.jvm>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.compiler.level} -Dio.netty.leakDetection.level=advanced
-      -Dio.netty.leakDetection.acquireAndReleaseOnly=true -Djava.util.concurrent.ForkJoinPool.common.parallelism=64
+      -Dio.netty.leakDetection.acquireAndReleaseOnly=true
       -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=128m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote
       -Djunit.jupiter.execution.timeout.default=${test.timeout} -Djunit.jupiter.execution.timeout.threaddump.enabled=true
       -Djunit.jupiter.execution.timeout.mode=disabled_on_debug -Dhighwater.test.quiet=${test.quiet}</test.jvm>

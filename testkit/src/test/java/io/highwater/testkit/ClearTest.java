@@ -3,11 +3,11 @@ package io.highwater.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.highwater.harness.OwnThread;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.junit.jupiter.api.Tag;
@@ -72,8 +72,7 @@ class ClearTest {
             producer.beginTransaction();
             producer.send(new ProducerRecord<>("steady", "old")).get();
             Fault question = cluster.requests("LIST_TRANSACTIONS").hold();
-            var emptied =
-                    CompletableFuture.runAsync(() -> new TopicEmptying(cluster, TestClients.admin(cluster)).run());
+            var emptied = OwnThread.run(() -> new TopicEmptying(cluster, TestClients.admin(cluster)).run());
             Await.until(() -> question.hits() > 0, Await.TIMEOUT, () -> "the kit has not asked");
 
             producer.commitTransaction();

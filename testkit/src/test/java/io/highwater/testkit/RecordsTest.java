@@ -3,13 +3,13 @@ package io.highwater.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.highwater.harness.OwnThread;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewPartitions;
@@ -110,7 +110,7 @@ class RecordsTest {
 
     @Test
     void aWaitSeesATopicThatAFileCreates(@TempDir Path directory) throws Exception {
-        var waiting = CompletableFuture.supplyAsync(() -> cluster.awaitRecords("later", 2));
+        var waiting = OwnThread.supply(() -> cluster.awaitRecords("later", 2));
 
         cluster.produce("later", Files.writeString(directory.resolve("lines"), "a\nb\n"));
 
@@ -120,7 +120,7 @@ class RecordsTest {
     @Test
     void aWaitDoesNotCountRecordsFromBeforeAReset() {
         TestClients.write(cluster, "orders", "old");
-        var waiting = CompletableFuture.supplyAsync(() -> cluster.awaitRecords("orders", 2));
+        var waiting = OwnThread.supply(() -> cluster.awaitRecords("orders", 2));
 
         Await.until(
                 () -> {

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.highwater.broker.limits.memory.MemoryPool;
 import io.highwater.broker.net.NetworkFixture.Call;
+import io.highwater.harness.OwnThread;
 import io.highwater.wire.frame.PreEncodedMessage;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
@@ -151,7 +152,7 @@ class BackPressureTest {
     @Test
     void memoryIsReleasedIfAWaitingClientDisconnects() throws Exception {
         WireClient client = network.connect();
-        CompletableFuture<Void> sender = CompletableFuture.runAsync(() -> send(client));
+        CompletableFuture<Void> sender = OwnThread.run(() -> send(client));
         awaitStandstill(1);
 
         client.close();
@@ -304,8 +305,7 @@ class BackPressureTest {
 
     private CompletableFuture<Void> flood() throws IOException {
         WireClient client = network.connect();
-        // On two cores, the common pool of Java 25 has one thread, and a second sender would never begin.
-        return CompletableFuture.runAsync(() -> send(client), sender -> new Thread(sender).start());
+        return OwnThread.run(() -> send(client));
     }
 
     private static void send(WireClient client) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.highwater.broker.time.ManualClock;
+import io.highwater.harness.OwnThread;
 import io.highwater.storage.segment.FileLoan;
 import io.highwater.storage.segment.OpenSegments;
 import io.highwater.storage.segment.Segment;
@@ -44,7 +45,7 @@ class FileLoanTest {
                 network.connections,
                 open,
                 new FileLoan.Terms(Integer.MAX_VALUE, CAPACITY),
-                task -> isStuck.getAndSet(false) ? new CompletableFuture<>() : CompletableFuture.runAsync(task),
+                task -> isStuck.getAndSet(false) ? new CompletableFuture<>() : OwnThread.run(task),
                 clock::monotonicMs));
         for (int i = 0; i < OWN + CAPACITY; i++) {
             Path directory = Files.createDirectory(root.resolve("topic-" + i));

@@ -9,11 +9,11 @@ import io.highwater.broker.metrics.Metrics;
 import io.highwater.broker.metrics.NetworkMetrics;
 import io.highwater.broker.metrics.TestMetrics;
 import io.highwater.broker.time.Clock;
+import io.highwater.harness.OwnThread;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -92,8 +92,7 @@ class FrameMemoryTest {
             case NOWHERE -> {}
             case AT_THE_START -> keepInEachChunk(0);
             case IN_THE_MIDDLE -> keepInEachChunk(BUFFERS_PER_CHUNK / 2);
-            case IN_ANOTHER_ARENA ->
-                CompletableFuture.runAsync(() -> keepInEachChunk(0)).join();
+            case IN_ANOTHER_ARENA -> OwnThread.run(() -> keepInEachChunk(0)).join();
         }
     }
 

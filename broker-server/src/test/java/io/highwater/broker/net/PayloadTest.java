@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.highwater.broker.net.NetworkFixture.Call;
+import io.highwater.harness.OwnThread;
 import io.highwater.wire.frame.LeasedRecords;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
@@ -90,7 +91,7 @@ class PayloadTest {
             client.send(i, new FetchRequestData(), Messages.FETCH);
         }
         AtomicInteger answered = new AtomicInteger();
-        CompletableFuture<Void> answers = CompletableFuture.runAsync(() -> {
+        CompletableFuture<Void> answers = OwnThread.run(() -> {
             for (int i = 0; i < requests; i++) {
                 network.awaitCall().promise().complete(fetch(bytes));
                 answered.incrementAndGet();

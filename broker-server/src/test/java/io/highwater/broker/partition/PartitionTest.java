@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.InSyncReplicasAnswer;
+import io.highwater.harness.OwnThread;
 import io.highwater.replication.InSyncReplicasProposal.Cause;
 import io.highwater.replication.Leadership;
 import io.highwater.replication.ReplicaSettings;
@@ -22,7 +23,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
@@ -82,7 +82,7 @@ class PartitionTest {
         await().until(() -> Arrays.stream(closing.getStackTrace())
                 .anyMatch(frame -> frame.getMethodName().equals("takeSnapshot")));
 
-        Errors error = CompletableFuture.supplyAsync(() -> partition
+        Errors error = OwnThread.supply(() -> partition
                         .leaderSide()
                         .produce(
                                 Batches.of(0, "b"),

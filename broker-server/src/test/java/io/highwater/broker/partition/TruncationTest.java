@@ -2,6 +2,7 @@ package io.highwater.broker.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.harness.OwnThread;
 import io.highwater.replication.EpochEnd;
 import io.highwater.replication.FetchPosition;
 import io.highwater.replication.LeaderAnswer;
@@ -192,7 +193,7 @@ class TruncationTest {
     @Test
     void anOrderlyCloseComesAfterItsEnd() throws Exception {
         partition.stop(Errors.NOT_LEADER_OR_FOLLOWER);
-        CompletableFuture<Void> closed = CompletableFuture.runAsync(() -> {
+        CompletableFuture<Void> closed = OwnThread.run(() -> {
             try {
                 partition.maintenance().close();
             } catch (IOException e) {

@@ -13,6 +13,7 @@ import io.highwater.broker.partition.Partition;
 import io.highwater.broker.partition.RoleView;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.controlplane.TopicView;
+import io.highwater.harness.OwnThread;
 import io.highwater.replication.EpochEnd;
 import io.highwater.replication.FetchPosition;
 import io.highwater.replication.LeaderAnswer;
@@ -148,7 +149,7 @@ class PartitionsTest {
                         .onAnswer(asked, new LeaderAnswer(null, 0, 0, new EpochEnd(1, 1)), MemoryRecords.EMPTY);
                 await().until(() -> follower.followerSide().next() == null);
 
-                CompletableFuture.runAsync(() -> {
+                OwnThread.run(() -> {
                             node.beginDelete("orders");
                             node.change(TestNode.view(
                                     "others", others.id(), 0, 1, 1, 2, List.of(TestNode.ID, 2), Uuid.ZERO_UUID));
@@ -244,12 +245,11 @@ class PartitionsTest {
                     Thread.currentThread().interrupt();
                 }
             };
-            CompletableFuture<Void> creating =
-                    CompletableFuture.runAsync(() -> node.create("slow", 1), task -> new Thread(task).start());
+            CompletableFuture<Void> creating = OwnThread.run(() -> node.create("slow", 1));
             assertThat(opening.await(10, TimeUnit.SECONDS)).isTrue();
 
             CompletableFuture<Void> changing =
-                    CompletableFuture.runAsync(() -> node.configure("orders", Map.of("retention.ms", "5")));
+                    OwnThread.run(() -> node.configure("orders", Map.of("retention.ms", "5")));
 
             await().until(() ->
                     hosted(node, "orders", 0).log().settings().retention().ms() == 5);

@@ -10,6 +10,7 @@ import io.highwater.broker.partition.Partition;
 import io.highwater.broker.partition.RoleView;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.controlplane.TopicView;
+import io.highwater.harness.OwnThread;
 import io.highwater.storage.damage.Damage;
 import io.highwater.storage.damage.SegmentReader;
 import io.highwater.storage.producer.VerificationGuards;
@@ -192,7 +193,7 @@ class ReplicaMovesTest {
             synchronized (node.directories().get(1).checkpoints()) { // which the move waits for
                 beginMove(node);
 
-                CompletableFuture.runAsync(() -> {
+                OwnThread.run(() -> {
                             node.change(follower("others", others, 1));
                             node.change(follower("orders", orders, 1));
                             node.change(follower("orders", orders, 2));
@@ -223,7 +224,7 @@ class ReplicaMovesTest {
             TopicView again;
             synchronized (node.directories().get(1).checkpoints()) { // which the move waits for
                 beginMove(node);
-                again = CompletableFuture.supplyAsync(() -> {
+                again = OwnThread.supply(() -> {
                             node.beginDelete("orders");
                             return node.create("orders", 2, first);
                         })
@@ -245,7 +246,7 @@ class ReplicaMovesTest {
         CompletableFuture<Void> stopping;
         synchronized (node.directories().get(1).checkpoints()) { // which the move waits for
             beginMove(node);
-            stopping = CompletableFuture.runAsync(() -> node.partitions.close(1));
+            stopping = OwnThread.run(() -> node.partitions.close(1));
         }
         stopping.get(10, TimeUnit.SECONDS);
         node.close();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.highwater.broker.metrics.Metrics;
 import io.highwater.broker.metrics.TestMetrics;
 import io.highwater.broker.partition.Partition;
+import io.highwater.harness.OwnThread;
 import io.highwater.storage.producer.VerificationGuards;
 import io.highwater.storage.validation.ValidationBudget;
 import java.nio.charset.StandardCharsets;
@@ -12,7 +13,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.protocol.Errors;
@@ -49,7 +49,7 @@ class ScrapeTest {
                 node.partitions.lookup("orders", partition).partition());
         MemoryRecords records =
                 MemoryRecords.withRecords(Compression.NONE, new SimpleRecord("a".getBytes(StandardCharsets.UTF_8)));
-        return CompletableFuture.supplyAsync(() -> hosted.leaderSide()
+        return OwnThread.supply(() -> hosted.leaderSide()
                         .produce(records, VerificationGuards.ANY, (short) 1, 0, ValidationBudget.unbounded())
                         .result()
                         .error())

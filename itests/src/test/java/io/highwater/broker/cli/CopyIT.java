@@ -4,6 +4,7 @@ import static io.highwater.broker.cli.StoredTopics.anyRecord;
 import static io.highwater.broker.cli.StoredTopics.record;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.harness.OwnThread;
 import io.highwater.testkit.HighwaterTestCluster;
 import java.math.BigInteger;
 import java.nio.file.Path;
@@ -184,7 +185,7 @@ class CopyIT {
                     .fromClient("highwater-copy")
                     .onTopic(replaced)
                     .hold()) {
-                run = CompletableFuture.supplyAsync(() -> topics.run("copy " + from + " " + to));
+                run = OwnThread.supply(() -> topics.run("copy " + from + " " + to));
                 held.await(1);
                 topics.delete(replaced);
                 topics.cluster.createTopic(replaced, 1);

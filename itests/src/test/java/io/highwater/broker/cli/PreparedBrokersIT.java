@@ -3,6 +3,7 @@ package io.highwater.broker.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.highwater.harness.OwnThread;
 import io.highwater.itests.rig.Clients;
 import io.highwater.itests.rig.NodeProcess;
 import io.highwater.itests.rig.ProcessCluster;
@@ -17,7 +18,6 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.common.acl.AclBindingFilter;
@@ -61,8 +61,7 @@ class PreparedBrokersIT {
             awaitWaiting(first, "3 brokers, of which it has 2");
 
             try (var early = Clients.consumer(first.address(), Map.of("group.id", "early"))) {
-                var partitions =
-                        CompletableFuture.supplyAsync(() -> early.partitionsFor("orders", Duration.ofMinutes(1)));
+                var partitions = OwnThread.supply(() -> early.partitionsFor("orders", Duration.ofMinutes(1)));
                 cluster.node(3).start(apply);
                 assertThat(partitions.get())
                         .hasSize(6)

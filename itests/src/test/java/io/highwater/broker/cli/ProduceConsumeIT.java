@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.broker.boot.HighwaterMain;
 import io.highwater.broker.cli.records.Shell;
+import io.highwater.harness.OwnThread;
 import io.highwater.itests.rig.ShortLivedJvm;
 import io.highwater.testkit.HighwaterTestCluster;
 import java.io.ByteArrayInputStream;
@@ -402,7 +403,7 @@ class ProduceConsumeIT {
     @Tag("portable")
     void itFollowsNewPartitionsUntilASignal() throws Exception {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        var following = CompletableFuture.supplyAsync(() -> run(
+        var following = OwnThread.supply(() -> run(
                 "consume TOPIC --follow --from end --set metadata.max.age.ms=100", InputStream.nullInputStream(), out));
         Runnable signal = ctrlC.get();
 
@@ -483,8 +484,8 @@ class ProduceConsumeIT {
             ctrlC = new CompletableFuture<>();
             ByteArrayOutputStream out = new ByteArrayOutputStream();
             ByteArrayOutputStream err = new ByteArrayOutputStream();
-            var following = CompletableFuture.supplyAsync(
-                    () -> run("consume TOPIC --follow", InputStream.nullInputStream(), out, err));
+            var following =
+                    OwnThread.supply(() -> run("consume TOPIC --follow", InputStream.nullInputStream(), out, err));
             Awaitility.await().until(() -> out.toString(UTF_8).equals("kept\nlost\n"));
             three.broker(2).kill();
             Awaitility.await().until(() -> err.toString(UTF_8).contains("do not come"));
@@ -510,7 +511,7 @@ class ProduceConsumeIT {
         try (PipedOutputStream keyboard = new PipedOutputStream()) {
             InputStream in = new PipedInputStream(keyboard);
             keyboard.write("a\n".getBytes(UTF_8));
-            var typing = CompletableFuture.supplyAsync(() -> run("produce TOPIC", in, OutputStream.nullOutputStream()));
+            var typing = OwnThread.supply(() -> run("produce TOPIC", in, OutputStream.nullOutputStream()));
             cluster.awaitRecords(topic, 1);
 
             ctrlC.get().run();
@@ -548,7 +549,7 @@ class ProduceConsumeIT {
             @Override
             public int read() {
                 Thread reader = Thread.currentThread();
-                var unused = CompletableFuture.runAsync(() -> {
+                var unused = OwnThread.run(() -> {
                     while (reader.getState() == Thread.State.RUNNABLE) {
                         Thread.onSpinWait();
                     }
@@ -679,8 +680,7 @@ class ProduceConsumeIT {
                 }
             }
         };
-        var reading = CompletableFuture.supplyAsync(
-                () -> run("consume TOPIC " + options, InputStream.nullInputStream(), out));
+        var reading = OwnThread.supply(() -> run("consume TOPIC " + options, InputStream.nullInputStream(), out));
         printing.get();
 
         admin.deleteTopics(List.of(topic)).all().get();

@@ -5,6 +5,7 @@ import static io.highwater.broker.cli.StoredTopics.letter;
 import static io.highwater.broker.cli.StoredTopics.record;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.harness.OwnThread;
 import io.highwater.itests.share.ShareGroups;
 import io.highwater.testkit.Fault;
 import io.highwater.testkit.HighwaterTestCluster;
@@ -206,7 +207,7 @@ class RedriveIT {
                 .fromClient("highwater-copy")
                 .onTopic(jobs)
                 .hold()) {
-            run = CompletableFuture.supplyAsync(() -> topics.run(redrive));
+            run = OwnThread.supply(() -> topics.run(redrive));
             held.await(1);
             topics.write(List.of(record(jobs, 0, null, "k", "new")));
         }
@@ -227,7 +228,7 @@ class RedriveIT {
                 .onTopic(jobs)
                 .first(1)
                 .hold()) {
-            slow = CompletableFuture.supplyAsync(() -> topics.run(redrive));
+            slow = OwnThread.supply(() -> topics.run(redrive));
             held.await(1);
             topics.run(0, redrive);
         }

@@ -13,6 +13,7 @@ import io.highwater.broker.backup.store.TopicRestoreMark;
 import io.highwater.broker.boot.Broker;
 import io.highwater.broker.cli.CommandRun;
 import io.highwater.broker.config.BrokerConfig;
+import io.highwater.harness.OwnThread;
 import io.highwater.itests.rig.Clients;
 import io.highwater.itests.rig.ProcessCluster;
 import io.highwater.itests.rig.Program;
@@ -621,7 +622,7 @@ class DeletedTopicIT {
     }
 
     private static <T> CompletableFuture<T> inBackground(Supplier<T> task) {
-        return CompletableFuture.supplyAsync(task, run -> new Thread(run).start());
+        return OwnThread.supply(task);
     }
 
     private static CommandRun restore(Program program, String options) {

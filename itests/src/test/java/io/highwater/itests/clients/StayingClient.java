@@ -1,5 +1,6 @@
 package io.highwater.itests.clients;
 
+import io.highwater.harness.OwnThread;
 import io.highwater.itests.rig.Clients;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -7,7 +8,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -37,7 +37,7 @@ record StayingClient(String name, Consumer<String> writer, Set<String> received,
                 }
             }
         };
-        var reading = CompletableFuture.runAsync(read, task -> new Thread(task).start());
+        var reading = OwnThread.run(read);
         return new StayingClient(
                 "java-" + protocol,
                 value -> {

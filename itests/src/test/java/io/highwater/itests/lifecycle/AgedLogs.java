@@ -1,5 +1,6 @@
 package io.highwater.itests.lifecycle;
 
+import io.highwater.harness.OwnThread;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -54,7 +55,7 @@ record AgedLogs(int offsetsLeft, int sequencesLeft, Map<String, Integer> epochsL
     public void run(TestedCluster tested) throws Exception {
         createStateTopics(tested);
         CompletableFuture.allOf(tested.cluster().brokers().stream()
-                        .map(broker -> CompletableFuture.runAsync(broker::stop, task -> new Thread(task).start()))
+                        .map(broker -> OwnThread.run(broker::stop))
                         .toArray(CompletableFuture[]::new))
                 .join();
         tested.forEachLog(log -> age(tested, log));

@@ -1,5 +1,6 @@
 package io.highwater.itests.lifecycle;
 
+import io.highwater.harness.OwnThread;
 import io.highwater.testkit.TestBroker;
 import java.time.Duration;
 import java.util.List;
@@ -42,7 +43,7 @@ final class BrokerSteps {
                         tested.cluster().broker(broker).kill();
                         DiskSteps.startUnlessRefused(tested.cluster().broker(broker));
                     },
-                    CompletableFuture.delayedExecutor(afterMs, TimeUnit.MILLISECONDS));
+                    CompletableFuture.delayedExecutor(afterMs, TimeUnit.MILLISECONDS, OwnThread.EXECUTOR));
             try {
                 step.run(tested);
             } finally {
@@ -62,7 +63,8 @@ final class BrokerSteps {
             TestBroker frozen = tested.cluster().broker(broker);
             frozen.pause();
             CompletableFuture<Void> resumed = CompletableFuture.runAsync(
-                    frozen::resume, CompletableFuture.delayedExecutor(forMs, TimeUnit.MILLISECONDS));
+                    frozen::resume,
+                    CompletableFuture.delayedExecutor(forMs, TimeUnit.MILLISECONDS, OwnThread.EXECUTOR));
             try {
                 step.run(tested);
             } finally {

@@ -1,5 +1,6 @@
 package io.highwater.itests.lifecycle;
 
+import io.highwater.harness.OwnThread;
 import io.highwater.tiering.store.StoreClaim;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -33,7 +34,7 @@ final class RemoteStore {
         awaitReturn();
         Files.move(files, away);
         back = CompletableFuture.runAsync(
-                this::bringBack, CompletableFuture.delayedExecutor(forMs, TimeUnit.MILLISECONDS));
+                this::bringBack, CompletableFuture.delayedExecutor(forMs, TimeUnit.MILLISECONDS, OwnThread.EXECUTOR));
     }
 
     void awaitReturn() {

@@ -2,6 +2,7 @@ package io.highwater.itests.measure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.harness.OwnThread;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,7 +40,7 @@ class LatencyIT {
     void aConsumerGetsARecordWhenItIsAcknowledged(@TempDir Path directory) throws Exception {
         try (BenchmarkCluster bench = new BenchmarkCluster(directory, "")) {
             bench.createTopic(PARTITION.topic(), 1, Map.of("min.insync.replicas", "2"), 1, 2, 3);
-            CompletableFuture<Void> reading = CompletableFuture.runAsync(() -> read(bench.servers()));
+            CompletableFuture<Void> reading = OwnThread.run(() -> read(bench.servers()));
 
             write(bench.servers());
             reading.get(1, TimeUnit.MINUTES);

@@ -2,6 +2,7 @@ package io.highwater.itests.measure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.harness.OwnThread;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -40,7 +41,7 @@ class MoveIT {
                 writer.write(BYTES);
             }
             AtomicBoolean over = new AtomicBoolean();
-            CompletableFuture<Void> load = CompletableFuture.runAsync(() -> {
+            CompletableFuture<Void> load = OwnThread.run(() -> {
                 try (LoadWriter writer = new LoadWriter(bench.servers(), BUSY, BUSY_PARTITIONS, "all")) {
                     while (!over.get()) {
                         writer.write(8 << 20);

@@ -5,6 +5,7 @@ import static io.highwater.testkit.PartitionCondition.leader;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.highwater.harness.OwnThread;
 import io.highwater.itests.rig.Clients;
 import io.highwater.testkit.HeldRequests;
 import io.highwater.testkit.HighwaterTestCluster;
@@ -86,7 +87,7 @@ class LeaderChangeIT {
             Future<RecordMetadata> sent = producer.send(new ProducerRecord<>(topic, "waiting"));
             await().until(() -> cluster.state(topic, 0).logEndOffset(successorHasIt ? successor : third) == 2);
 
-            CompletableFuture<Void> changed = CompletableFuture.runAsync(() -> change(change));
+            CompletableFuture<Void> changed = OwnThread.run(() -> change(change));
             cluster.await(topic, 0, leader(successor));
             fetches.close();
             changed.get();
@@ -103,7 +104,7 @@ class LeaderChangeIT {
         try (KafkaProducer<String, String> producer = producer("1")) {
             producer.send(new ProducerRecord<>(topic, "acknowledged")).get();
 
-            CompletableFuture<Void> stopped = CompletableFuture.runAsync(leader::stop);
+            CompletableFuture<Void> stopped = OwnThread.run(leader::stop);
             await().until(() -> isInStepOfStop("awaitFollowers"));
             assertThat(cluster.state(topic, 0).leaderEpoch()).isZero();
             Future<RecordMetadata> later = producer.send(new ProducerRecord<>(topic, "later"));
@@ -126,7 +127,7 @@ class LeaderChangeIT {
             Future<RecordMetadata> sent = producer.send(new ProducerRecord<>(pair, "waiting"));
             await().until(() -> cluster.state(pair, 0).logEndOffset(leader.id()) == 1);
 
-            CompletableFuture<Void> stopped = CompletableFuture.runAsync(leader::stop);
+            CompletableFuture<Void> stopped = OwnThread.run(leader::stop);
             await().until(() -> isInStepOfStop("awaitAnswers"));
             fetches.close();
             stopped.get();

@@ -2,6 +2,7 @@ package io.highwater.itests.soak;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.harness.OwnThread;
 import io.highwater.itests.rig.NodeProcess;
 import io.highwater.itests.rig.Program;
 import java.nio.file.Path;
@@ -11,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -107,7 +107,7 @@ class KafkaAfterPowerCutIT {
                 producer(client, Map.of("transactional.id", "shop", "transaction.timeout.ms", 900_000));
         try {
             transactional.initTransactions();
-            var load = CompletableFuture.runAsync(() -> write(plain, transactional));
+            var load = OwnThread.run(() -> write(plain, transactional));
             Conditions.await("enough is acknowledged")
                     .failFast("the load has ended", load::isDone)
                     .untilTrue(isLastTransactionOpen);

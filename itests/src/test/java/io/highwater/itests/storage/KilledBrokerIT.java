@@ -4,6 +4,7 @@ import static io.highwater.itests.rig.Program.HIGHWATER;
 import static io.highwater.itests.rig.Program.KAFKA;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.harness.OwnThread;
 import io.highwater.itests.rig.BrokerProcess;
 import io.highwater.itests.rig.Clients;
 import io.highwater.itests.rig.KafkaReference;
@@ -60,7 +61,7 @@ class KilledBrokerIT {
                             "file.delete.delay.ms", "100"));
             KeyUpdates updates = new KeyUpdates(broker.address(), TOPIC, KEYS);
             AtomicBoolean killed = new AtomicBoolean();
-            CompletableFuture<Void> written = CompletableFuture.runAsync(() -> {
+            CompletableFuture<Void> written = OwnThread.run(() -> {
                 updates.write(UPDATES);
                 while (!killed.get()) { // each kill needs a compaction, and a compaction needs updates
                     updates.write(KEYS);

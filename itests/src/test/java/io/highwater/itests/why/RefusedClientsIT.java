@@ -2,6 +2,7 @@ package io.highwater.itests.why;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.harness.OwnThread;
 import io.highwater.itests.rig.Clients;
 import io.highwater.testkit.HighwaterCluster;
 import io.highwater.testkit.HighwaterTestCluster;
@@ -11,7 +12,6 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -48,7 +48,7 @@ class RefusedClientsIT {
     void theTopicOfTransactionsCannotBeCreated(HighwaterTestCluster cluster) {
         var producer = Clients.producer(cluster.bootstrapServers(), Map.of("transactional.id", "teller"));
         try (Stage stage = new Stage(cluster, directory, "orders")) {
-            var unused = CompletableFuture.runAsync(producer::initTransactions);
+            var unused = OwnThread.run(producer::initTransactions);
 
             Stage.eventually()
                     .untilAsserted(() -> assertThat(stage.whyCluster())

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.highwater.harness.OwnThread;
 import io.highwater.storage.validation.BatchValidator;
 import io.highwater.storage.validation.ValidationBudget;
 import java.io.IOException;
@@ -13,7 +14,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.EndTransactionMarker;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -58,7 +58,7 @@ class WritePreparationTest {
 
         log.preparation().run(() -> {
             log.preparation().isReadyFor(batch("x".repeat(100)), NOW); // and gives up, as a former leader does
-            others.add(CompletableFuture.supplyAsync(() -> tryToAppend("small")).join());
+            others.add(OwnThread.supply(() -> tryToAppend("small")).join());
         });
 
         assertThat(others).containsExactly(false, false);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.highwater.harness.OwnThread;
 import io.highwater.wire.api.ApiSupport;
 import io.highwater.wire.api.ListenerRole;
 import io.highwater.wire.frame.FrameException.Reason;
@@ -17,7 +18,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
@@ -98,7 +98,7 @@ class RequestReaderTest {
     @ValueSource(longs = {11, 12, 13})
     void garbageIsRefusedAsMalformed(long seed) {
         // Each exception records its stack, and JUnit's is so deep that this would take most of the time.
-        CompletableFuture.runAsync(() -> readGarbage(new Random(seed))).join();
+        OwnThread.run(() -> readGarbage(new Random(seed))).join();
     }
 
     private void readGarbage(Random random) {

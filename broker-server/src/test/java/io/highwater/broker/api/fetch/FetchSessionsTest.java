@@ -9,12 +9,12 @@ import io.highwater.broker.limits.memory.Pool;
 import io.highwater.broker.partition.FetchOutcome;
 import io.highwater.broker.partition.RestingFetch;
 import io.highwater.broker.time.Clock;
+import io.highwater.harness.OwnThread;
 import io.highwater.storage.segment.LogSlice;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
@@ -306,7 +306,7 @@ class FetchSessionsTest {
 
         synchronized (first) {
             synchronized (second) {
-                assertThat(CompletableFuture.supplyAsync(() -> sessions.create(false, false, wanted(1)))
+                assertThat(OwnThread.supply(() -> sessions.create(false, false, wanted(1)))
                                 .get(1, TimeUnit.MINUTES))
                         .isNull();
             }

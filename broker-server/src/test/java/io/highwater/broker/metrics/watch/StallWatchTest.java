@@ -3,6 +3,7 @@ package io.highwater.broker.metrics.watch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.highwater.harness.OwnThread;
 import io.netty.channel.DefaultEventLoop;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
@@ -58,7 +59,7 @@ class StallWatchTest {
 
     @Test
     void findsAThreadThatWaitsWhileItHoldsALock() throws Exception {
-        CompletableFuture<Void> found = CompletableFuture.runAsync(() -> {
+        CompletableFuture<Void> found = OwnThread.run(() -> {
             WatchedLock lock = new WatchedLock();
             lock.lock();
             try {
@@ -80,7 +81,7 @@ class StallWatchTest {
     void anEventLoopThatWaitsForALockIsNotFoundButTheThreadThatHoldsItIs() throws Exception {
         WatchedLock lock = new WatchedLock();
         CompletableFuture<Void> held = new CompletableFuture<>();
-        CompletableFuture<Void> holder = CompletableFuture.runAsync(() -> {
+        CompletableFuture<Void> holder = OwnThread.run(() -> {
             lock.lock();
             try {
                 held.complete(null);
@@ -205,7 +206,7 @@ class StallWatchTest {
 
     @Test
     void waitingUntilAnotherThreadHasInitializedAClassIsNoStall() throws Exception {
-        CompletableFuture<Void> other = CompletableFuture.runAsync(SlowClass::use);
+        CompletableFuture<Void> other = OwnThread.run(SlowClass::use);
         INITIALIZING.await();
         WatchedLock lock = new WatchedLock();
         lock.lock();

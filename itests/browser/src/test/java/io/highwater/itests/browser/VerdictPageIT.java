@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.microsoft.playwright.Browser;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
+import io.highwater.harness.OwnThread;
 import io.highwater.testkit.HeldRequests;
 import io.highwater.testkit.HighwaterCluster;
 import io.highwater.testkit.HighwaterTestCluster;
@@ -122,7 +123,7 @@ class VerdictPageIT {
                             .hold())
                     .toList();
 
-            CompletableFuture<Void> drained = CompletableFuture.runAsync(() -> cluster.drain(2));
+            CompletableFuture<Void> drained = OwnThread.run(() -> cluster.drain(2));
 
             assertThat(live.card("orders", 0).locator("[data-role=arriving]")).hasCount(1);
             assertThat(live.card("orders", 0)).hasAttribute("data-state", "well");
