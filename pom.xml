@@ -299,7 +299,7 @@
     <!-- The version of Highwater. ManualNamesTest names the snippets that must follow it. -->
     <revision>0.11.0</revision>
 
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <!-- Only what other projects use is published: the modules with `false`. -->
     <maven.deploy.skip>true</maven.deploy.skip>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
@@ -695,7 +695,10 @@
             <goals><goal>enforce</goal></goals>
             <configuration>
               <rules>
-                <requireJavaVersion><version>[17,)</version></requireJavaVersion>
+                <requireJavaVersion>
+                  <version>[25,)</version>
+                  <message>Highwater needs JDK 25 or later: install one, or set JAVA_HOME to one.</message>
+                </requireJavaVersion>
                 <requireMavenVersion><version>[3.10,)</version></requireMavenVersion>
               </rules>
             </configuration>

@@ -12,6 +12,7 @@
   <version>1.0</version>
 
   <properties>
+    <java.version>25</java.version>
     <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
   </properties>
 

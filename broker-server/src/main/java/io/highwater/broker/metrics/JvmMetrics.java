@@ -38,6 +38,7 @@ final class JvmMetrics implements SeriesSource {
         writeProcess(out);
     }
 
+    @SuppressWarnings("deprecation") // dashboards for jmx_exporter have the count of pending finalizations
     private static void writeMemory(SeriesWriter out) {
         memory(out, "used", "Bytes in use", MemoryUsage::getUsed);
         memory(out, "committed", "Bytes taken from the system", MemoryUsage::getCommitted);

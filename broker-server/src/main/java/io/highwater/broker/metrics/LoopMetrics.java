@@ -70,7 +70,7 @@ public final class LoopMetrics implements SeriesSource, MeterBinder {
     }
 
     private long busyNanos(Thread loop) {
-        return Math.max(0, threads.getThreadCpuTime(loop.getId()));
+        return Math.max(0, threads.getThreadCpuTime(loop.threadId()));
     }
 
     @Override

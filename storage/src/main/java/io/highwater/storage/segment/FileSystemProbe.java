@@ -18,7 +18,7 @@ public record FileSystemProbe(@Nullable String mapFailure, boolean ignoresCase) 
     /** A disk that takes no file at all gives no finding here: opening its directory reports that. */
     public static FileSystemProbe of(Path directory) {
         // Several nodes may probe the same parent of their new directories.
-        String name = ".highwater-probe-" + Thread.currentThread().getId() + "-" + System.nanoTime();
+        String name = ".highwater-probe-" + Thread.currentThread().threadId() + "-" + System.nanoTime();
         Path path = directory.resolve(name);
         try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
             file.write(0);

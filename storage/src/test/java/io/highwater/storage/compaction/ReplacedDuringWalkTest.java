@@ -90,7 +90,7 @@ class ReplacedDuringWalkTest {
     }
 
     private static boolean waitsFor(Thread thread, Object monitor) {
-        ThreadInfo info = ManagementFactory.getThreadMXBean().getThreadInfo(thread.getId());
+        ThreadInfo info = ManagementFactory.getThreadMXBean().getThreadInfo(thread.threadId());
         LockInfo lock = info == null ? null : info.getLockInfo();
         return lock != null && lock.getIdentityHashCode() == System.identityHashCode(monitor);
     }

@@ -126,7 +126,7 @@ public final class StallWatch {
 
     /** The stack trace of a thread; or the holder's, if it waits for a lock whose holder is in a blocking call. */
     private List<StackTraceElement> stackToBlame(Thread of) {
-        ThreadInfo waiter = threads.getThreadInfo(of.getId(), Integer.MAX_VALUE);
+        ThreadInfo waiter = threads.getThreadInfo(of.threadId(), Integer.MAX_VALUE);
         if (waiter == null) {
             return List.of();
         }
@@ -135,7 +135,8 @@ public final class StallWatch {
             return stack;
         }
         // Both are read at one moment, because the holder may have released the lock by now.
-        ThreadInfo[] both = threads.getThreadInfo(new long[] {of.getId(), waiter.getLockOwnerId()}, Integer.MAX_VALUE);
+        ThreadInfo[] both =
+                threads.getThreadInfo(new long[] {of.threadId(), waiter.getLockOwnerId()}, Integer.MAX_VALUE);
         if (both[0] == null || both[1] == null || both[0].getLockOwnerId() != both[1].getThreadId()) {
             return stack;
         }
@@ -201,7 +202,7 @@ public final class StallWatch {
         private long usedNanos() {
             long before = cpuNanos;
             cpuNanos = Math.max(
-                    cpuNanos, threads.getThreadCpuTime(activity.thread().getId()));
+                    cpuNanos, threads.getThreadCpuTime(activity.thread().threadId()));
             return cpuNanos - before;
         }
 
