@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * One figure of both clusters, over all their turns.
  *
  * @param interval the 95 % confidence interval of the ratio. With too few turns for that, the lowest and the highest
- *     ratio of a pair of turns; null with one turn
+ *     ratio of a pair of turns or of all turns; null with one turn
  */
 public record Estimate(
         double baseline, double highwater, @Nullable Interval interval) {
@@ -23,6 +23,7 @@ public record Estimate(
     /** The turns with the same index ran one after the other. The bootstrap draws such pairs, which cancels drift. */
     public static Estimate of(String figure, List<Turn> baseline, List<Turn> highwater) {
         int turns = baseline.size();
+        int[] all = IntStream.range(0, turns).toArray();
         Interval interval = null;
         if (turns >= MIN_TURNS) {
             Random random = new Random(0);
@@ -37,9 +38,10 @@ public record Estimate(
             DoubleSummaryStatistics pairs = IntStream.range(0, turns)
                     .mapToDouble(turn -> pool(figure, highwater, turn) / pool(figure, baseline, turn))
                     .summaryStatistics();
+            // The ratio of two percentiles over all turns can lie outside the ratios of the pairs.
+            pairs.accept(pool(figure, highwater, all) / pool(figure, baseline, all));
             interval = new Interval(pairs.getMin(), pairs.getMax());
         }
-        int[] all = IntStream.range(0, turns).toArray();
         return new Estimate(pool(figure, baseline, all), pool(figure, highwater, all), interval);
     }
 

@@ -32,6 +32,19 @@ class EstimateTest {
     }
 
     @Test
+    void theRangeOfFewTurnsIncludesTheRatioOfAllTurns() {
+        List<Turn> baseline = DoubleStream.of(1, 100)
+                .mapToObj(value -> new Turn().maximum("x", value))
+                .toList();
+        List<Turn> highwater = List.of(p99(1000, 1), p99(1, 100));
+
+        Estimate estimate = Estimate.of("x", baseline, highwater);
+
+        assertThat(estimate.ratio())
+                .isBetween(estimate.interval().low(), estimate.interval().high());
+    }
+
+    @Test
     void aPercentileIsOfAllRecordsAndNotAMeanOfTurns() {
         Estimate estimate = Estimate.of("x", List.of(p99(995, 1), p99(5, 80)), List.of(p99(980, 1), p99(20, 80)));
 
