@@ -218,7 +218,9 @@ public final class BenchmarkMain {
         }
         if (options.whyPrintOnly() == null) {
             progress.print(section
-                    + (page.write(section, table) ? ": written to the manual" : ": the manual has no table of it"));
+                    + (page.write(section, table)
+                            ? ": its losses and large gains are in the manual"
+                            : ": the manual has no table of it"));
         }
     }
 

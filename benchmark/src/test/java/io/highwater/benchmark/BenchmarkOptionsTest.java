@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class BenchmarkOptionsTest {
     @Test
-    void withoutWordsAllSectionsRunAndHaveTheirPlaceInTheDocuments() throws IOException {
+    void withoutWordsAllSectionsRunAndEachComparisonHasItsPlaceInTheDocuments() throws IOException {
         BenchmarkOptions options = parse();
         List<String> names = options.sections().stream().map(Section::name).toList();
 
@@ -24,7 +24,9 @@ class BenchmarkOptionsTest {
         assertThat(names).isEqualTo(all);
         String pages = Files.readString(Path.of("../docs/concepts/performance.md"))
                 + Files.readString(Path.of("../docs/reference/figures.md"));
-        assertThat(all).allMatch(name -> pages.contains("<!--benchmark:" + name + "-->"));
+        assertThat(options.sections())
+                .allMatch(section ->
+                        section.hasNoBaseline() != pages.contains("<!--benchmark:" + section.name() + "-->"));
         assertThat(Files.readString(Path.of("../bin/benchmark")).replace("\n#", ""))
                 .contains("Sections: " + String.join(", ", all) + ".");
     }

@@ -32,6 +32,11 @@ public record FigureTable(String baseline, List<FigureRow> rows, String command,
     }
 
     public String markdown() {
+        String footer =
+                String.format(Locale.ROOT, "\n`%s`: %s; other load %.2f cores.\n", command, machine, otherCores);
+        if (rows.isEmpty()) {
+            return "No figure of this run is a loss or a large gain.\n" + footer;
+        }
         boolean isAlone = rows.stream().allMatch(row -> row.baseline().isEmpty());
         StringBuilder text = new StringBuilder(
                 isAlone
@@ -46,7 +51,7 @@ public record FigureTable(String baseline, List<FigureRow> rows, String command,
                             : line(scenario, row.figure(), row.baseline(), row.highwater(), row.ratio()));
             previous = row.scenario();
         }
-        return text + String.format(Locale.ROOT, "\n`%s`: %s; other load %.2f cores.\n", command, machine, otherCores);
+        return text + footer;
     }
 
     private static String line(String... cells) {

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Chooses the rows of the README's chart. In each, less is better. None is a p99, which swings between runs. */
 public final class Headlines {
@@ -15,18 +16,34 @@ public final class Headlines {
     public static final List<String> SECTIONS = List.of("start", "disk", "light", "replicas", "failover");
 
     private static final String KAFKA = "Kafka";
-    private static final String SUSTAINED = "100,000 records/s";
+    private static final Source START = new Source("start", "first record", "time, s");
+    private static final Source MEMORY = new Source("disk", "100,000 records/s", "memory, MiB");
+    private static final Source CPU = new Source("light", "100 records/s, the first", "CPU with JIT, cores");
+    private static final Source LATENCY = new Source("replicas", "1,000 records/s", "p50, ms");
+    private static final Source FAILOVER = new Source("failover", "leader killed", "wait, s");
+    private static final Source COST = new Source("replicas", "produce", "CPU, s/GB");
+
+    private record Source(String section, String scenarioStart, String figure) {
+        boolean matches(FigureRow row) {
+            return row.scenario().startsWith(scenarioStart) && row.figure().equals(figure);
+        }
+    }
 
     private Headlines() {}
 
+    static boolean shows(String section, FigureRow row) {
+        return Stream.of(START, MEMORY, CPU, LATENCY, FAILOVER, COST)
+                .anyMatch(source -> source.section.equals(section) && source.matches(row));
+    }
+
     /** @param tables by section */
     static BarChart chart(Map<String, FigureTable> tables) {
-        FigureRow start = row(tables, "start", "first record", "time, s");
-        FigureRow memory = row(tables, "disk", SUSTAINED, "memory, MiB");
-        FigureRow cpu = row(tables, "light", "100 records/s, the first", "CPU with JIT, cores");
-        FigureRow latency = row(tables, "replicas", "1,000 records/s", "p50, ms");
-        FigureRow failover = row(tables, "failover", "leader killed", "wait, s");
-        FigureRow cost = row(tables, "replicas", "produce", "CPU, s/GB");
+        FigureRow start = row(tables, START);
+        FigureRow memory = row(tables, MEMORY);
+        FigureRow cpu = row(tables, CPU);
+        FigureRow latency = row(tables, LATENCY);
+        FigureRow failover = row(tables, FAILOVER);
+        FigureRow cost = row(tables, COST);
         List<Panel> panels = List.of(
                 panel("Start", "until the first acknowledged record", start, KAFKA),
                 panel("Memory", "one node at 100 MB/s, default heaps", memory, "Kafka, -Xms1G"),
@@ -51,12 +68,11 @@ public final class Headlines {
         return new Panel(title, detail, row.figure().substring(row.figure().lastIndexOf(' ') + 1), bars);
     }
 
-    private static FigureRow row(Map<String, FigureTable> tables, String section, String scenarioStart, String figure) {
-        return Objects.requireNonNull(tables.get(section)).rows().stream()
-                .filter(row ->
-                        row.scenario().startsWith(scenarioStart) && row.figure().equals(figure))
+    private static FigureRow row(Map<String, FigureTable> tables, Source source) {
+        return Objects.requireNonNull(tables.get(source.section)).rows().stream()
+                .filter(source::matches)
                 .findFirst()
-                .orElseThrow(
-                        () -> new IllegalStateException("the chart lacks '" + figure + "' of '" + scenarioStart + "'"));
+                .orElseThrow(() -> new IllegalStateException(
+                        "the chart lacks '" + source.figure + "' of '" + source.scenarioStart + "'"));
     }
 }

@@ -18,11 +18,11 @@ public final class PerformancePage {
         this.home = home;
     }
 
-    /** Returns false if the manual has no table of this section. */
+    /** Writes only the {@link ManualRows}. Returns false if the manual has no table of this section. */
     public boolean write(String section, FigureTable table) throws IOException {
         Optional<MarkedBlock> block = block(section);
         if (block.isPresent()) {
-            block.get().write(table.markdown());
+            block.get().write(ManualRows.of(section, table).markdown());
         }
         if (Headlines.SECTIONS.contains(section)) {
             BarChart chart = chart();

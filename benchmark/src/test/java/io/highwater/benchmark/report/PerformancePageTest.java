@@ -56,7 +56,7 @@ class PerformancePageTest {
 
         assertThat(manual())
                 .contains("| time, s | 1,550† | 310 | 0.20 (0.20–0.20) |", "| 10.0† | 0.500 |")
-                .doesNotContain("9,876");
+                .doesNotContain("9,876", "| other |");
         assertThat(Files.readString(home.resolve("README.md")))
                 .contains("Kafka: 1,600 s†; Highwater: 310 s.", "Highwater: 0.5 s.");
         Path chart = home.resolve(PerformancePage.CHART);
@@ -67,6 +67,15 @@ class PerformancePageTest {
                         .getDocumentElement()
                         .getTextContent())
                 .contains("Kafka 4.4.0", "† JIT", "R&D <1>");
+    }
+
+    @Test
+    void aRunWithoutALossOrALargeGainLeavesOnlyItsCommandAndMachine() throws IOException {
+        page.write("tls", table("produce", "MB/s", 8, 9));
+
+        assertThat(manual())
+                .containsIgnoringNewLines("<!--benchmark:tls-->No figure of this run is a loss or a large gain."
+                        + "`bin/benchmark`: R&D <1>, 2 cores; other load 0.25 cores.<!--/benchmark:tls-->");
     }
 
     @Test
