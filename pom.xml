@@ -31,6 +31,7 @@
 
   <modules>
     <module>harness</module>
+    <module>scheduling</module>
     <module>wire</module>
     <module>storage</module>
     <module>replication</module>
@@ -393,6 +394,11 @@
       <dependency>
         <groupId>io.highwater</groupId>
         <artifactId>harness</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.highwater</groupId>
+        <artifactId>scheduling</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

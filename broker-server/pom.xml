@@ -20,6 +20,10 @@
   <dependencies>
     <dependency>
       <groupId>io.highwater</groupId>
+      <artifactId>scheduling</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.highwater</groupId>
       <artifactId>wire</artifactId>
     </dependency>
     <dependency>

@@ -15,6 +15,10 @@
   <dependencies>
     <dependency>
       <groupId>io.highwater</groupId>
+      <artifactId>scheduling</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.highwater</groupId>
       <artifactId>storage</artifactId>
     </dependency>
     <dependency>

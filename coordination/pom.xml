@@ -14,6 +14,10 @@
 
   <dependencies>
     <dependency>
+      <groupId>io.highwater</groupId>
+      <artifactId>scheduling</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-group-coordinator</artifactId>
     </dependency>

@@ -15,6 +15,7 @@
   <description>One report of the lines that the tests of all modules have run.</description>
 
   <dependencies>
+    <dependency><groupId>io.highwater</groupId><artifactId>scheduling</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.highwater</groupId><artifactId>wire</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.highwater</groupId><artifactId>storage</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.highwater</groupId><artifactId>replication</artifactId><version>${project.version}</version></dependency>

@@ -25,10 +25,10 @@ import io.highwater.broker.partition.LogMaintenance;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.peer.PeerRequest;
 import io.highwater.broker.security.SaslLogins;
-import io.highwater.broker.thread.Threads;
 import io.highwater.controlplane.SteadyTime;
 import io.highwater.coordination.pattern.PatternThreads;
 import io.highwater.coordination.runtime.CoordinatorTime;
+import io.highwater.scheduling.Threads;
 import io.highwater.storage.segment.Segment;
 import java.io.File;
 import java.io.IOException;
@@ -214,7 +214,12 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideOutsideOfPackages(
-                        ROOT + "storage..", "java..", "org.jspecify..", "org.apache.kafka.common..", "org.slf4j.."));
+                        ROOT + "storage..",
+                        ROOT + "scheduling",
+                        "java..",
+                        "org.jspecify..",
+                        "org.apache.kafka.common..",
+                        "org.slf4j.."));
     }
 
     @Test
@@ -524,7 +529,7 @@ class ArchitectureTest {
     }
 
     private static Set<String> usableBy(String layer) {
-        Set<String> usable = new HashSet<>(Set.of(layer));
+        Set<String> usable = new HashSet<>(List.of(layer, "scheduling"));
         Deque<String> open = new ArrayDeque<>(usable);
         while (!open.isEmpty()) {
             for (String below : ALLOWED.getOrDefault(open.pop(), List.of())) {

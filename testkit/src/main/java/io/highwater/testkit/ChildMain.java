@@ -1,7 +1,7 @@
 package io.highwater.testkit;
 
 import io.highwater.broker.config.SettingTable;
-import io.highwater.broker.thread.Threads;
+import io.highwater.scheduling.Threads;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

@@ -1,6 +1,6 @@
 package io.highwater.testkit;
 
-import io.highwater.broker.thread.Threads;
+import io.highwater.scheduling.Threads;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Shortens the first start in a JVM, unless {@code -Dhighwater.testkit.preload=false}. Any thread. */

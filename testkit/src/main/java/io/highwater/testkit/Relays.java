@@ -1,6 +1,6 @@
 package io.highwater.testkit;
 
-import io.highwater.broker.thread.Threads;
+import io.highwater.scheduling.Threads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;

@@ -1,6 +1,6 @@
 package io.highwater.testkit;
 
-import io.highwater.broker.thread.Threads;
+import io.highwater.scheduling.Threads;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 

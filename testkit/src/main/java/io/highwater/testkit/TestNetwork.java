@@ -2,7 +2,7 @@ package io.highwater.testkit;
 
 import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.api.configs.Kafka3Topics;
-import io.highwater.broker.thread.Threads;
+import io.highwater.scheduling.Threads;
 import io.vertx.core.Future;
 import java.net.InetSocketAddress;
 import java.util.Map;

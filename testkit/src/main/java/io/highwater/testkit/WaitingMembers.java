@@ -1,7 +1,7 @@
 package io.highwater.testkit;
 
 import io.highwater.broker.api.groups.HeartbeatPace;
-import io.highwater.broker.thread.Threads;
+import io.highwater.scheduling.Threads;
 import io.highwater.testkit.MemberConnections.Member;
 import io.vertx.core.Future;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.highwater.broker.api;
 
-import io.highwater.broker.thread.FatalErrors;
 import io.highwater.controlplane.access.ErrorAnswers;
+import io.highwater.scheduling.FatalErrors;
 import io.highwater.wire.frame.LimitException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;

@@ -7,7 +7,7 @@ import io.highwater.broker.limits.memory.MemoryPool;
 import io.highwater.broker.limits.memory.Pool;
 import io.highwater.broker.limits.queue.TurnQueue;
 import io.highwater.broker.limits.queue.TurnQueue.Turn;
-import io.highwater.broker.thread.Threads;
+import io.highwater.scheduling.Threads;
 import io.highwater.wire.frame.PreEncodedMessage;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

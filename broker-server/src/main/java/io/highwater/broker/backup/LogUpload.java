@@ -4,7 +4,7 @@ import io.highwater.broker.backup.store.Extent;
 import io.highwater.broker.backup.store.LogIndex;
 import io.highwater.broker.backup.store.LogIndex.Log;
 import io.highwater.broker.backup.store.LogIndex.Piece;
-import io.highwater.broker.time.Clock;
+import io.highwater.scheduling.Clock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.highwater.broker.backup;
 
 import io.highwater.broker.backup.store.Extent;
-import io.highwater.broker.time.Clock;
+import io.highwater.scheduling.Clock;
 import io.highwater.storage.segment.BatchHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;

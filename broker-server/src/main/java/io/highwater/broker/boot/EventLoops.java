@@ -1,6 +1,6 @@
 package io.highwater.broker.boot;
 
-import io.highwater.broker.thread.FatalErrors;
+import io.highwater.scheduling.FatalErrors;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.EventExecutor;
 import io.vertx.core.Vertx;

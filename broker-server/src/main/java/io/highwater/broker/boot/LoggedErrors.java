@@ -4,7 +4,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxy;
 import ch.qos.logback.core.UnsynchronizedAppenderBase;
-import io.highwater.broker.thread.FatalErrors;
+import io.highwater.scheduling.FatalErrors;
 import org.slf4j.LoggerFactory;
 
 /**

@@ -8,9 +8,9 @@ import io.highwater.broker.cluster.balance.BalanceApi;
 import io.highwater.broker.cluster.balance.Balancer;
 import io.highwater.broker.config.LiveConfig;
 import io.highwater.broker.peer.PeerRequests;
-import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.ControlPlane;
 import io.highwater.coordination.txn.TransactionCoordination;
+import io.highwater.scheduling.Clock;
 
 /** Creates a broker's balancer and its backups. */
 final class OperationsAssembly {

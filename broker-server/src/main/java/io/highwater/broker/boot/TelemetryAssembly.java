@@ -3,8 +3,8 @@ package io.highwater.broker.boot;
 import io.highwater.broker.api.telemetry.store.TelemetryService;
 import io.highwater.broker.limits.memory.HeapBound;
 import io.highwater.broker.metrics.TelemetryMetrics;
-import io.highwater.broker.time.Clock;
-import io.highwater.broker.time.Deadlines;
+import io.highwater.scheduling.Clock;
+import io.highwater.scheduling.Deadlines;
 
 /** Connects client telemetry with the settings, plugins and metrics of a broker. */
 final class TelemetryAssembly {
@@ -32,7 +32,7 @@ final class TelemetryAssembly {
     private static Deadlines.Deadline deadlineOf(Runnable task) {
         return new Deadlines.Deadline() {
             @Override
-            protected void onPassed() {
+            public void onPassed() {
                 task.run();
             }
         };

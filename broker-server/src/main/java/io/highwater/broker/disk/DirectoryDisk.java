@@ -1,7 +1,7 @@
 package io.highwater.broker.disk;
 
-import io.highwater.broker.time.Clock;
 import io.highwater.replication.DiskHealth;
+import io.highwater.scheduling.Clock;
 import java.nio.file.Path;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;

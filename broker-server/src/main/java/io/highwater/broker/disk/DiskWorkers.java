@@ -1,7 +1,7 @@
 package io.highwater.broker.disk;
 
-import io.highwater.broker.thread.FatalErrors;
-import io.highwater.broker.thread.Threads;
+import io.highwater.scheduling.FatalErrors;
+import io.highwater.scheduling.Threads;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.EnumSet;

@@ -1,6 +1,6 @@
 package io.highwater.broker.disk;
 
-import io.highwater.broker.time.Clock;
+import io.highwater.scheduling.Clock;
 import io.vertx.core.Future;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;

@@ -5,7 +5,7 @@ import io.highwater.broker.inspection.journal.OffsetAnswers;
 import io.highwater.broker.inspection.journal.ReaderWatch;
 import io.highwater.broker.inspection.journal.RecentCommits;
 import io.highwater.broker.inspection.journal.TopicChanges;
-import io.highwater.broker.time.Clock;
+import io.highwater.scheduling.Clock;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

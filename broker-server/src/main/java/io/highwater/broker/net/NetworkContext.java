@@ -6,9 +6,9 @@ import io.highwater.broker.limits.memory.MemoryPool;
 import io.highwater.broker.limits.memory.Pool;
 import io.highwater.broker.limits.quota.ClientRates;
 import io.highwater.broker.metrics.NetworkMetrics;
-import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.access.Authorizer;
 import io.highwater.controlplane.quota.ClientQuotas;
+import io.highwater.scheduling.Clock;
 
 /**
  * Objects that all listeners of a broker share.

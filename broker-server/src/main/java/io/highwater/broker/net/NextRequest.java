@@ -6,7 +6,7 @@ import io.highwater.broker.net.RequestDecoding.Invalid;
 import io.highwater.broker.net.RequestDecoding.Outcome;
 import io.highwater.broker.net.RequestDecoding.Undecoded;
 import io.highwater.broker.net.RequestDecoding.Unfinished;
-import io.highwater.broker.time.Clock;
+import io.highwater.scheduling.Clock;
 import org.jspecify.annotations.Nullable;
 
 /**

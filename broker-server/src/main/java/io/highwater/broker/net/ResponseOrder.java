@@ -1,7 +1,7 @@
 package io.highwater.broker.net;
 
 import io.highwater.broker.api.NotLeaderErrors;
-import io.highwater.broker.time.Clock;
+import io.highwater.scheduling.Clock;
 import io.highwater.wire.frame.LeasedRecords;
 import java.util.ArrayDeque;
 import org.apache.kafka.common.protocol.ApiKeys;

@@ -1,7 +1,7 @@
 package io.highwater.broker.net;
 
 import io.highwater.broker.metrics.NetworkMetrics;
-import io.highwater.broker.time.Clock;
+import io.highwater.scheduling.Clock;
 import io.highwater.wire.frame.EncodedResponse;
 import io.highwater.wire.frame.LimitException;
 import io.highwater.wire.frame.Request;

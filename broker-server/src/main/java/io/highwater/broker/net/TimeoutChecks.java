@@ -1,7 +1,7 @@
 package io.highwater.broker.net;
 
 import io.highwater.broker.inspection.journal.RefusalCause;
-import io.highwater.broker.time.Clock;
+import io.highwater.scheduling.Clock;
 import io.netty.channel.ChannelHandlerContext;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;

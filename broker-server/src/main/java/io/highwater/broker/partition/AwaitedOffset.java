@@ -1,6 +1,6 @@
 package io.highwater.broker.partition;
 
-import io.highwater.broker.time.Deadlines;
+import io.highwater.scheduling.Deadlines;
 import org.apache.kafka.common.protocol.Errors;
 
 /** A request that waits until a watermark of its partition has reached some offset, or until its timeout. */

@@ -30,7 +30,7 @@ final class DelayedDelete extends AwaitedOffset {
     }
 
     @Override
-    protected void onPassed() {
+    public void onPassed() {
         lock.expire(this);
     }
 }

@@ -1,6 +1,6 @@
 package io.highwater.broker.partition;
 
-import io.highwater.broker.time.Deadlines;
+import io.highwater.scheduling.Deadlines;
 import io.highwater.storage.log.AvailableBytes;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -116,7 +116,7 @@ public final class DelayedFetch extends Deadlines.Deadline {
     }
 
     @Override
-    protected void onPassed() {
+    public void onPassed() {
         answer(!shortened.get());
     }
 

@@ -63,7 +63,7 @@ final class DelayedProduce extends AwaitedOffset {
     }
 
     @Override
-    protected void onPassed() {
+    public void onPassed() {
         lock.expire(this);
     }
 }

@@ -4,7 +4,7 @@ import io.highwater.broker.disk.DiskWorkers;
 import io.highwater.broker.disk.SerialTasks;
 import io.highwater.broker.disk.SyncQueue;
 import io.highwater.broker.disk.WriteBack;
-import io.highwater.broker.time.Deadlines;
+import io.highwater.scheduling.Deadlines;
 import io.highwater.storage.log.BackgroundTasks;
 import io.highwater.storage.log.SharedLog;
 import io.vertx.core.Future;
@@ -72,7 +72,7 @@ public final class DirectoryTasks implements BackgroundTasks {
         deadlines.set(
                 new Deadlines.Deadline() {
                     @Override
-                    protected void onPassed() {
+                    public void onPassed() {
                         waited.complete();
                     }
                 },

@@ -1,6 +1,6 @@
 package io.highwater.broker.partition;
 
-import io.highwater.broker.time.Deadlines;
+import io.highwater.scheduling.Deadlines;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -26,7 +26,7 @@ final class HeldAcknowledgement extends Deadlines.Deadline {
     }
 
     @Override
-    protected void onPassed() {
+    public void onPassed() {
         if (write.promise().future().isComplete()) {
             return;
         }

@@ -1,7 +1,7 @@
 package io.highwater.broker.partition;
 
 import io.highwater.broker.disk.DiskFull;
-import io.highwater.broker.time.Clock;
+import io.highwater.scheduling.Clock;
 import io.highwater.storage.compaction.CleanableLog;
 import io.highwater.storage.compaction.Cleaner;
 import io.highwater.storage.compaction.CleanerSettings;

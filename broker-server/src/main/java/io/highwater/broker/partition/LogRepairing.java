@@ -1,6 +1,6 @@
 package io.highwater.broker.partition;
 
-import io.highwater.broker.time.Clock;
+import io.highwater.scheduling.Clock;
 import io.highwater.storage.log.LogCompaction;
 import io.highwater.storage.log.PartitionLog;
 import io.highwater.storage.log.SharedLog;

@@ -1,11 +1,11 @@
 package io.highwater.broker.partition;
 
 import io.highwater.broker.metrics.watch.WatchedLock;
-import io.highwater.broker.thread.FatalErrors;
-import io.highwater.broker.time.Deadlines;
 import io.highwater.controlplane.ControlPlaneException;
 import io.highwater.replication.FetchPosition;
 import io.highwater.replication.InSyncReplicasProposal;
+import io.highwater.scheduling.Deadlines;
+import io.highwater.scheduling.FatalErrors;
 import io.highwater.storage.log.PartitionLog;
 import io.highwater.storage.log.ProducerQueries;
 import java.util.List;
@@ -383,7 +383,7 @@ final class PartitionLock {
         }
 
         @Override
-        protected void onPassed() {
+        public void onPassed() {
             change((role, nowMs) -> role.asLeader().onTick(nowMs));
         }
     }

@@ -1,6 +1,6 @@
 package io.highwater.broker.partition;
 
-import io.highwater.broker.time.Clock;
+import io.highwater.scheduling.Clock;
 import io.highwater.storage.damage.Damage;
 import io.highwater.storage.log.ProducerQueries;
 import io.highwater.storage.log.SharedLog;

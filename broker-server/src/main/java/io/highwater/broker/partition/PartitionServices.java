@@ -2,9 +2,9 @@ package io.highwater.broker.partition;
 
 import io.highwater.broker.disk.DiskWorkers;
 import io.highwater.broker.metrics.Metrics;
-import io.highwater.broker.time.Clock;
-import io.highwater.broker.time.Deadlines;
 import io.highwater.replication.Membership;
+import io.highwater.scheduling.Clock;
+import io.highwater.scheduling.Deadlines;
 import io.highwater.storage.validation.BatchValidator;
 
 /**

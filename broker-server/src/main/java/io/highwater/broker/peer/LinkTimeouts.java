@@ -1,6 +1,6 @@
 package io.highwater.broker.peer;
 
-import io.highwater.broker.time.Clock;
+import io.highwater.scheduling.Clock;
 import io.netty.channel.ConnectTimeoutException;
 import java.net.SocketTimeoutException;
 import java.util.function.BooleanSupplier;

@@ -1,7 +1,7 @@
 package io.highwater.broker.peer;
 
 import io.highwater.broker.metrics.watch.ThreadActivity;
-import io.highwater.broker.thread.FatalErrors;
+import io.highwater.scheduling.FatalErrors;
 import io.highwater.wire.frame.FrameDecoder;
 import io.highwater.wire.frame.FrameReceiveAllocator;
 import io.highwater.wire.frame.ResponseMemory;

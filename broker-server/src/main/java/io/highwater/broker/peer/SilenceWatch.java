@@ -1,7 +1,7 @@
 package io.highwater.broker.peer;
 
-import io.highwater.broker.time.Clock;
 import io.highwater.replication.health.FollowerLinks;
+import io.highwater.scheduling.Clock;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;

@@ -2,11 +2,11 @@ package io.highwater.broker.replicas;
 
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.replicas.recovery.Recoveries;
-import io.highwater.broker.thread.Threads;
-import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.replication.recovery.OpeningRules;
+import io.highwater.scheduling.Clock;
+import io.highwater.scheduling.Threads;
 import io.highwater.storage.dir.DirectoryRefusedException;
 import io.highwater.storage.dir.PartitionDirectory;
 import io.highwater.storage.dir.PartitionDirectory.Kind;

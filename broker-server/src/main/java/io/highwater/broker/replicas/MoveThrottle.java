@@ -1,7 +1,7 @@
 package io.highwater.broker.replicas;
 
 import io.highwater.broker.config.LiveConfig;
-import io.highwater.controlplane.quota.RateBucket;
+import io.highwater.scheduling.RateBucket;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;

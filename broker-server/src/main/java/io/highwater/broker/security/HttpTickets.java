@@ -2,7 +2,7 @@ package io.highwater.broker.security;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.highwater.broker.time.Clock;
+import io.highwater.scheduling.Clock;
 import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;

@@ -1,7 +1,4 @@
-/**
- * The clock, and deadlines for waiting requests, called by one thread of {@link
- * io.highwater.broker.time.DeadlineWheel}.
- */
+/** Reads points in time as people write them. */
 @NullMarked
 package io.highwater.broker.time;
 

@@ -2,7 +2,7 @@ package io.highwater.broker.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.highwater.broker.time.Clock;
+import io.highwater.scheduling.Clock;
 import io.vertx.core.Future;
 import java.nio.file.Path;
 import java.util.List;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.highwater.broker.limits.memory.MemoryBudget;
 import io.highwater.broker.limits.memory.MemoryPool;
 import io.highwater.broker.limits.memory.Pool;
-import io.highwater.broker.time.Clock;
+import io.highwater.scheduling.Clock;
 import org.junit.jupiter.api.Test;
 
 class LoginMemoryTest {

@@ -39,7 +39,7 @@ class OffsetQueueTest {
             void complete(Errors error) {}
 
             @Override
-            protected void onPassed() {}
+            public void onPassed() {}
         };
     }
 }

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.InSyncReplicasAnswer;
 import io.highwater.harness.OwnThread;
 import io.highwater.replication.InSyncReplicasProposal.Cause;
 import io.highwater.replication.Leadership;
 import io.highwater.replication.ReplicaSettings;
+import io.highwater.scheduling.Clock;
 import io.highwater.storage.log.AppendOrigin;
 import io.highwater.storage.log.PartitionLog;
 import io.highwater.storage.producer.VerificationGuards;

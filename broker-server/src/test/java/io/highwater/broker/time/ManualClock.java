@@ -1,5 +1,7 @@
 package io.highwater.broker.time;
 
+import io.highwater.scheduling.Clock;
+import io.highwater.scheduling.Deadlines;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

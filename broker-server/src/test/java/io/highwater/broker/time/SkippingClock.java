@@ -2,6 +2,7 @@ package io.highwater.broker.time;
 
 import static org.awaitility.Awaitility.await;
 
+import io.highwater.scheduling.Clock;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.Callable;

@@ -1,5 +1,6 @@
 package io.highwater.broker.time;
 
+import io.highwater.scheduling.Clock;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;

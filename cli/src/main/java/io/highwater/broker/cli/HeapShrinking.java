@@ -1,7 +1,7 @@
 package io.highwater.broker.cli;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
-import io.highwater.broker.time.Repeater;
+import io.highwater.scheduling.Repeater;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.function.LongSupplier;

@@ -1,13 +1,13 @@
 package io.highwater.console.step;
 
 import io.highwater.broker.inspection.Cause;
-import io.highwater.broker.time.Clock;
 import io.highwater.console.view.BrokerAnswers;
 import io.highwater.console.view.Gaps;
 import io.highwater.console.why.WhyReport;
 import io.highwater.console.why.WhyReport.Finding;
 import io.highwater.controlplane.BrokerView;
 import io.highwater.controlplane.ClusterImage;
+import io.highwater.scheduling.Clock;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -4,12 +4,12 @@ import static io.highwater.harness.StandInRegistry.framed;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.highwater.broker.time.Clock;
 import io.highwater.console.records.RecordQuery.Origin;
 import io.highwater.console.schema.RecordDecoder;
 import io.highwater.console.schema.RegistrySettings;
 import io.highwater.console.schema.SchemaRegistry;
 import io.highwater.harness.StandInRegistry;
+import io.highwater.scheduling.Clock;
 import io.highwater.storage.validation.RecordPreviews;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -5,8 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.highwater.broker.time.Clock;
 import io.highwater.harness.StandInRegistry;
+import io.highwater.scheduling.Clock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;

@@ -7,7 +7,7 @@ import io.highwater.controlplane.quota.QuotaCallback;
 import io.highwater.controlplane.quota.QuotaKind;
 import io.highwater.controlplane.quota.QuotaLimit;
 import io.highwater.controlplane.quota.QuotaOwner;
-import io.highwater.controlplane.quota.RateBucket;
+import io.highwater.scheduling.RateBucket;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

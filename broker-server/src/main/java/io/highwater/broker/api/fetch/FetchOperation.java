@@ -2,7 +2,7 @@ package io.highwater.broker.api.fetch;
 
 import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.partition.DelayedFetch;
-import io.highwater.broker.thread.FatalErrors;
+import io.highwater.scheduling.FatalErrors;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.highwater.broker.api.groups;
 
-import io.highwater.broker.time.Clock;
+import io.highwater.scheduling.Clock;
 import org.apache.kafka.common.requests.TxnOffsetCommitRequest;
 
 /**

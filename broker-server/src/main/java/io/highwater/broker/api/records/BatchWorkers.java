@@ -1,6 +1,6 @@
 package io.highwater.broker.api.records;
 
-import io.highwater.broker.thread.Threads;
+import io.highwater.scheduling.Threads;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;

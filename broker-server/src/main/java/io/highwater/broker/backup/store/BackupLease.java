@@ -1,6 +1,6 @@
 package io.highwater.broker.backup.store;
 
-import io.highwater.broker.time.Clock;
+import io.highwater.scheduling.Clock;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;

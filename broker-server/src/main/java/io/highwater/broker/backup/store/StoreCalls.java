@@ -1,7 +1,7 @@
 package io.highwater.broker.backup.store;
 
-import io.highwater.broker.thread.Threads;
-import io.highwater.broker.time.Clock;
+import io.highwater.scheduling.Clock;
+import io.highwater.scheduling.Threads;
 import io.highwater.storage.system.SystemError;
 import io.highwater.tiering.store.ObjectStore;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.highwater.broker.coordinator.share;
 
-import io.highwater.broker.time.Deadlines;
+import io.highwater.scheduling.Deadlines;
 
 /** A deadline that runs a task, which must not wait. */
 final class Alarm extends Deadlines.Deadline {
@@ -11,7 +11,7 @@ final class Alarm extends Deadlines.Deadline {
     }
 
     @Override
-    protected void onPassed() {
+    public void onPassed() {
         task.run();
     }
 }

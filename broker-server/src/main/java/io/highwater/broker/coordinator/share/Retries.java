@@ -1,7 +1,7 @@
 package io.highwater.broker.coordinator.share;
 
-import io.highwater.broker.time.Clock;
-import io.highwater.broker.time.Deadlines;
+import io.highwater.scheduling.Clock;
+import io.highwater.scheduling.Deadlines;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.function.Supplier;

@@ -3,9 +3,9 @@ package io.highwater.broker.coordinator.share;
 import io.highwater.broker.disk.DiskWorkers;
 import io.highwater.broker.inspection.journal.OffsetAnswers;
 import io.highwater.broker.limits.memory.MemoryPool;
-import io.highwater.broker.time.Clock;
-import io.highwater.broker.time.Deadlines;
 import io.highwater.coordination.share.ShareStates;
+import io.highwater.scheduling.Clock;
+import io.highwater.scheduling.Deadlines;
 import java.util.function.Function;
 
 /**

@@ -1,7 +1,5 @@
 package io.highwater.broker.coordinator.share;
 
-import io.highwater.broker.time.Clock;
-import io.highwater.broker.time.Deadlines;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.controlplane.TopicView;
@@ -13,6 +11,8 @@ import io.highwater.coordination.share.ShareState;
 import io.highwater.coordination.share.ShareStates;
 import io.highwater.coordination.share.StateRequest;
 import io.highwater.coordination.share.StateResponses;
+import io.highwater.scheduling.Clock;
+import io.highwater.scheduling.Deadlines;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

@@ -4,7 +4,7 @@ import io.highwater.broker.inspection.Cause;
 import io.highwater.broker.inspection.Condition;
 import io.highwater.broker.metrics.SeriesSource;
 import io.highwater.broker.metrics.SeriesWriter;
-import io.highwater.broker.time.Clock;
+import io.highwater.scheduling.Clock;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

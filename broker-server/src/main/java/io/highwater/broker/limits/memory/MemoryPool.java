@@ -1,7 +1,7 @@
 package io.highwater.broker.limits.memory;
 
 import io.highwater.broker.limits.queue.FairQueue;
-import io.highwater.broker.time.Clock;
+import io.highwater.scheduling.Clock;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;

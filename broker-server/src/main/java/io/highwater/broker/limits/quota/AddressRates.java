@@ -3,7 +3,7 @@ package io.highwater.broker.limits.quota;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.highwater.controlplane.quota.ClientQuotas;
-import io.highwater.controlplane.quota.RateBucket;
+import io.highwater.scheduling.RateBucket;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;

@@ -2,10 +2,10 @@ package io.highwater.broker.limits.quota;
 
 import io.highwater.broker.limits.quota.ClientRates.Active;
 import io.highwater.broker.limits.quota.ClientRates.Share;
-import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.access.ClientRequest;
 import io.highwater.controlplane.quota.ClientQuotas;
 import io.highwater.controlplane.quota.QuotaKind;
+import io.highwater.scheduling.Clock;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;

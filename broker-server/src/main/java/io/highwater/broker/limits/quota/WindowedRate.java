@@ -1,6 +1,6 @@
 package io.highwater.broker.limits.quota;
 
-import io.highwater.broker.time.Clock;
+import io.highwater.scheduling.Clock;
 import java.util.Arrays;
 
 /**

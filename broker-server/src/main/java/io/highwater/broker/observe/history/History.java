@@ -5,7 +5,7 @@ import io.highwater.broker.observe.history.BrokerHistory.Lag;
 import io.highwater.broker.observe.history.BrokerHistory.Mark;
 import io.highwater.broker.observe.history.BrokerHistory.Rates;
 import io.highwater.broker.observe.history.BrokerHistory.Sample;
-import io.highwater.broker.time.Clock;
+import io.highwater.scheduling.Clock;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

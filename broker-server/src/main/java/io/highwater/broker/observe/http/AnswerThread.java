@@ -2,7 +2,7 @@ package io.highwater.broker.observe.http;
 
 import io.highwater.broker.limits.memory.MemoryBudget;
 import io.highwater.broker.limits.queue.TurnQueue;
-import io.highwater.broker.thread.Threads;
+import io.highwater.scheduling.Threads;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;

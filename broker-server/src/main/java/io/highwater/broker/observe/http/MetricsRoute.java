@@ -3,7 +3,7 @@ package io.highwater.broker.observe.http;
 import io.highwater.broker.limits.memory.MemoryBudget;
 import io.highwater.broker.limits.queue.TurnQueue;
 import io.highwater.broker.metrics.Metrics;
-import io.highwater.broker.thread.Threads;
+import io.highwater.scheduling.Threads;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;

@@ -1,7 +1,7 @@
 package io.highwater.broker.observe.http;
 
 import io.highwater.broker.security.HttpTickets;
-import io.highwater.broker.time.Clock;
+import io.highwater.scheduling.Clock;
 import io.vertx.core.Future;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

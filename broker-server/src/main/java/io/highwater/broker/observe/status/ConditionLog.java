@@ -5,7 +5,7 @@ import io.highwater.broker.inspection.Condition;
 import io.highwater.broker.inspection.Condition.Severity;
 import io.highwater.broker.inspection.journal.Journal;
 import io.highwater.broker.inspection.journal.JournalEntry.Kind;
-import io.highwater.broker.thread.Threads;
+import io.highwater.scheduling.Threads;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

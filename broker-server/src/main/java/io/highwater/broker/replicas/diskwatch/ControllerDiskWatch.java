@@ -1,9 +1,9 @@
 package io.highwater.broker.replicas.diskwatch;
 
 import io.highwater.broker.disk.DirectoryDisk;
-import io.highwater.broker.time.Clock;
-import io.highwater.broker.time.Repeater;
 import io.highwater.replication.health.HealthLoop;
+import io.highwater.scheduling.Clock;
+import io.highwater.scheduling.Repeater;
 import java.nio.file.Path;
 
 /**

@@ -3,9 +3,9 @@ package io.highwater.broker.replicas.diskwatch;
 import io.highwater.broker.disk.DirectoryDisk;
 import io.highwater.broker.disk.DiskFaults;
 import io.highwater.broker.disk.WriteBack;
-import io.highwater.broker.time.Clock;
-import io.highwater.broker.time.Repeater;
 import io.highwater.replication.DiskHealth;
+import io.highwater.scheduling.Clock;
+import io.highwater.scheduling.Repeater;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** The threads that probe one disk and begin its write-back, and the judgement of their progress. */

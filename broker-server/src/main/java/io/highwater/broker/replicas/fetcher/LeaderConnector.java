@@ -3,7 +3,7 @@ package io.highwater.broker.replicas.fetcher;
 import io.highwater.broker.peer.LinkTimeouts;
 import io.highwater.broker.peer.PeerConnection;
 import io.highwater.broker.peer.PeerConnector;
-import io.highwater.broker.time.Clock;
+import io.highwater.scheduling.Clock;
 import io.netty.channel.EventLoop;
 import io.vertx.core.Context;
 import io.vertx.core.net.NetClient;

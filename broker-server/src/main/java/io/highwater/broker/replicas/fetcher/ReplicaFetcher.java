@@ -4,7 +4,7 @@ import io.highwater.broker.limits.memory.MemoryPool;
 import io.highwater.broker.limits.quota.ReplicationThrottle;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.peer.PeerConnection;
-import io.highwater.broker.time.Clock;
+import io.highwater.scheduling.Clock;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.vertx.core.Future;

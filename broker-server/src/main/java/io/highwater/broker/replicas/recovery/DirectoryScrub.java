@@ -2,7 +2,7 @@ package io.highwater.broker.replicas.recovery;
 
 import io.highwater.broker.metrics.ScrubMetrics;
 import io.highwater.broker.partition.Partition;
-import io.highwater.broker.time.Clock;
+import io.highwater.scheduling.Clock;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Path;

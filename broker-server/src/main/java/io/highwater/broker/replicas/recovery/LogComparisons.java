@@ -1,8 +1,8 @@
 package io.highwater.broker.replicas.recovery;
 
-import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.replication.Membership;
+import io.highwater.scheduling.Clock;
 import io.vertx.core.Future;
 import java.util.HashMap;
 import java.util.Map;

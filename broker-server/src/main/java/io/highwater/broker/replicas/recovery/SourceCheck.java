@@ -1,9 +1,9 @@
 package io.highwater.broker.replicas.recovery;
 
-import io.highwater.broker.time.Clock;
 import io.highwater.replication.recovery.CopyRules.Verdict;
 import io.highwater.replication.recovery.OfferedBatch;
 import io.highwater.replication.recovery.RepairRules;
+import io.highwater.scheduling.Clock;
 import io.highwater.storage.log.SharedLog;
 import io.highwater.storage.repair.RepairAbortedException;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package io.highwater.broker.replicas.recovery;
 
-import io.highwater.broker.time.Clock;
+import io.highwater.scheduling.Clock;
 import java.util.HashMap;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;

@@ -1,6 +1,6 @@
 package io.highwater.broker.interleaving.schedule;
 
-import io.highwater.broker.thread.Threads;
+import io.highwater.scheduling.Threads;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

@@ -3,7 +3,6 @@ package io.highwater.broker.limits.quota;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.Quotas;
 import io.highwater.controlplane.access.Access;
 import io.highwater.controlplane.access.Authorizer;
@@ -12,6 +11,7 @@ import io.highwater.controlplane.access.ClientRequest;
 import io.highwater.controlplane.quota.ClientQuotas;
 import io.highwater.controlplane.quota.QuotaKind;
 import io.highwater.controlplane.quota.QuotaOwner;
+import io.highwater.scheduling.Clock;
 import java.lang.ref.WeakReference;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;

@@ -8,7 +8,7 @@ import io.highwater.broker.limits.memory.MemoryBudget;
 import io.highwater.broker.metrics.Metrics;
 import io.highwater.broker.metrics.TestMetrics;
 import io.highwater.broker.observe.http.HttpConnections.Limits;
-import io.highwater.broker.time.Clock;
+import io.highwater.scheduling.Clock;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;

@@ -7,7 +7,7 @@ import io.highwater.broker.limits.memory.MemoryBudget;
 import io.highwater.broker.limits.memory.Pool;
 import io.highwater.broker.metrics.Metrics;
 import io.highwater.broker.metrics.TestMetrics;
-import io.highwater.broker.time.Clock;
+import io.highwater.scheduling.Clock;
 import io.vertx.core.Context;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;

@@ -3,7 +3,7 @@ package io.highwater.broker.observe.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.broker.security.HttpTickets;
-import io.highwater.broker.time.Clock;
+import io.highwater.scheduling.Clock;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;

@@ -13,7 +13,7 @@ import io.highwater.broker.partition.FetchSpec;
 import io.highwater.broker.partition.Isolation;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.replicas.TestNode;
-import io.highwater.broker.time.Clock;
+import io.highwater.scheduling.Clock;
 import io.highwater.storage.compaction.CleanerSettings;
 import io.highwater.storage.compaction.CleaningAbortedException;
 import io.highwater.storage.compaction.CleaningPace;

@@ -9,7 +9,7 @@ import io.highwater.broker.cli.client.BrokerConnections;
 import io.highwater.broker.cli.client.ClusterConnection;
 import io.highwater.broker.cli.client.ClusterConnection.Cluster;
 import io.highwater.broker.cluster.balance.state.MoveJson;
-import io.highwater.broker.thread.Threads;
+import io.highwater.scheduling.Threads;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -9,7 +9,7 @@ import io.highwater.broker.cluster.balance.plan.MoveStatus;
 import io.highwater.broker.cluster.balance.plan.PlanPreview;
 import io.highwater.broker.cluster.balance.plan.StopCheck;
 import io.highwater.broker.cluster.balance.state.StoredMoves;
-import io.highwater.broker.time.Clock;
+import io.highwater.scheduling.Clock;
 import java.io.PrintStream;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,8 @@
 package io.highwater.broker.cli.copy;
 
 import io.highwater.broker.cli.backup.BackupConsole;
-import io.highwater.broker.thread.Threads;
 import io.highwater.coordination.history.Phrases;
+import io.highwater.scheduling.Threads;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.highwater.broker.cli.demo;
 
-import io.highwater.broker.thread.Threads;
+import io.highwater.scheduling.Threads;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 

@@ -1,6 +1,6 @@
 package io.highwater.broker.cli.demo;
 
-import io.highwater.broker.thread.Threads;
+import io.highwater.scheduling.Threads;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.highwater.broker.cli.local;
 
-import io.highwater.broker.thread.Threads;
+import io.highwater.scheduling.Threads;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

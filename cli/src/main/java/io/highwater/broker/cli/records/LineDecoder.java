@@ -2,12 +2,12 @@ package io.highwater.broker.cli.records;
 
 import io.highwater.broker.boot.Reason;
 import io.highwater.broker.boot.StartRefusedException;
-import io.highwater.broker.time.Clock;
 import io.highwater.console.schema.Decoded;
 import io.highwater.console.schema.RecordDecoder;
 import io.highwater.console.schema.RegistrySettings;
 import io.highwater.console.schema.SchemaRegistry;
 import io.highwater.coordination.history.Phrases;
+import io.highwater.scheduling.Clock;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.Set;

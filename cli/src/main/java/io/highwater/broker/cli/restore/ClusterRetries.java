@@ -2,7 +2,7 @@ package io.highwater.broker.cli.restore;
 
 import io.highwater.broker.boot.Reason;
 import io.highwater.broker.cli.backup.BackupConsole;
-import io.highwater.broker.time.Clock;
+import io.highwater.scheduling.Clock;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;

@@ -1,7 +1,7 @@
 package io.highwater.broker.api.telemetry.store;
 
 import io.highwater.broker.security.LogText;
-import io.highwater.broker.time.Clock;
+import io.highwater.scheduling.Clock;
 import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;

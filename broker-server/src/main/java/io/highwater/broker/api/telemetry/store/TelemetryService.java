@@ -2,12 +2,12 @@ package io.highwater.broker.api.telemetry.store;
 
 import io.highwater.broker.metrics.ClientSeries;
 import io.highwater.broker.metrics.TelemetryMetrics;
-import io.highwater.broker.time.Clock;
 import io.highwater.controlplane.ImageChange;
 import io.highwater.controlplane.ImageListener;
 import io.highwater.controlplane.access.PluginFailure;
 import io.highwater.controlplane.monitoring.TelemetryExporter;
 import io.highwater.controlplane.monitoring.TelemetryPush;
+import io.highwater.scheduling.Clock;
 import io.highwater.storage.codec.CodecUnavailableException;
 import io.highwater.storage.codec.Codecs;
 import java.io.IOException;

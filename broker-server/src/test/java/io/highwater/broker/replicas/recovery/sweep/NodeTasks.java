@@ -2,7 +2,7 @@ package io.highwater.broker.replicas.recovery.sweep;
 
 import io.highwater.broker.disk.DirectoryDisk;
 import io.highwater.broker.disk.DiskWorkers;
-import io.highwater.broker.time.Clock;
+import io.highwater.scheduling.Clock;
 import io.vertx.core.Promise;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package io.highwater.broker.cli.backup.restore;
 
 import io.highwater.broker.backup.store.LogIndex;
 import io.highwater.broker.backup.store.LostRange;
-import io.highwater.broker.time.Clock;
+import io.highwater.scheduling.Clock;
 import io.highwater.storage.log.AppendResult;
 import io.highwater.storage.log.BackgroundTasks;
 import io.highwater.storage.log.FetchedRecords;

@@ -1,6 +1,5 @@
-package io.highwater.broker.time;
+package io.highwater.scheduling;
 
-import io.highwater.broker.thread.Threads;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

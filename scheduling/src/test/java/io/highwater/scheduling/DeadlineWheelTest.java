@@ -1,4 +1,4 @@
-package io.highwater.broker.time;
+package io.highwater.scheduling;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -21,7 +21,7 @@ class DeadlineWheelTest {
 
     @Test
     void aDeadlinePassesWithinATickAfterItsDelay() throws Exception {
-        ManualClock clock = new ManualClock();
+        StillClock clock = new StillClock();
         long startMs = clock.monotonicMs();
         List<CompletableFuture<Long>> passedAtMs = new ArrayList<>();
         try (DeadlineWheel stepped = new DeadlineWheel(clock)) {
@@ -94,7 +94,7 @@ class DeadlineWheelTest {
     private static Deadlines.Deadline deadline(Runnable onPassed) {
         return new Deadlines.Deadline() {
             @Override
-            protected void onPassed() {
+            public void onPassed() {
                 onPassed.run();
             }
         };

@@ -1,4 +1,4 @@
-package io.highwater.controlplane.quota;
+package io.highwater.scheduling;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;

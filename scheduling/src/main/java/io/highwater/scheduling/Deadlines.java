@@ -1,4 +1,4 @@
-package io.highwater.broker.time;
+package io.highwater.scheduling;
 
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +20,7 @@ public interface Deadlines {
         long dueTick = -1;
 
         /** The delay is over. Called without locks; must not block. */
-        protected abstract void onPassed();
+        public abstract void onPassed();
     }
 
     /** Calls {@link Deadline#onPassed} after {@code delayMs} or a little later. It must not be set already. */

@@ -1,4 +1,4 @@
-package io.highwater.broker.thread;
+package io.highwater.scheduling;
 
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;

@@ -1,4 +1,4 @@
-package io.highwater.controlplane.quota;
+package io.highwater.scheduling;
 
 import java.util.concurrent.TimeUnit;
 

@@ -1,7 +1,5 @@
-package io.highwater.broker.time;
+package io.highwater.scheduling;
 
-import io.highwater.broker.thread.FatalErrors;
-import io.highwater.broker.thread.Threads;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;

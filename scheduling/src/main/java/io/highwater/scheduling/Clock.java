@@ -1,4 +1,4 @@
-package io.highwater.broker.time;
+package io.highwater.scheduling;
 
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;

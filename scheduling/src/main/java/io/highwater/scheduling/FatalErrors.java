@@ -1,4 +1,4 @@
-package io.highwater.broker.thread;
+package io.highwater.scheduling;
 
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
