@@ -1,6 +1,7 @@
 package io.highwater.broker.inspection.journal;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,14 +18,18 @@ public final class OffsetAnswers {
     static final int MAX_CONNECTIONS = 32;
     public static final long KEPT_MS = 60_000;
 
-    /** The oldest connection first. */
-    private final Map<String, List<OffsetAnswer>> byConnection = new LinkedHashMap<>();
+    /** The oldest first. */
+    private final Map<String, Map<TopicPartition, List<OffsetAnswer>>> byConnection = new LinkedHashMap<>();
 
     /** Does nothing if the connection has had such an answer lately. */
     public synchronized void add(String connection, OffsetAnswer answer) {
-        List<OffsetAnswer> kept = byConnection.computeIfAbsent(connection, id -> new ArrayList<>(1));
-        if (kept.stream().noneMatch(each -> isLike(each, answer)) && hasRoom(kept, answer)) {
-            kept.add(answer);
+        var partitions = byConnection.computeIfAbsent(connection, id -> new HashMap<>());
+        TopicPartition partition = new TopicPartition(answer.topic(), answer.partition());
+        if (partitions.size() < MAX_PARTITIONS || partitions.containsKey(partition)) {
+            List<OffsetAnswer> kept = partitions.computeIfAbsent(partition, absent -> new ArrayList<>(1));
+            if (kept.stream().noneMatch(each -> each.kind().equals(answer.kind()))) {
+                kept.add(answer);
+            }
         }
         if (byConnection.size() > MAX_CONNECTIONS) {
             byConnection.remove(byConnection.keySet().iterator().next());
@@ -34,31 +39,13 @@ public final class OffsetAnswers {
     /** Also forgets the older ones. */
     public synchronized List<OffsetAnswer> recent(long nowWallMs) {
         List<OffsetAnswer> all = new ArrayList<>();
-        for (List<OffsetAnswer> kept : byConnection.values()) {
-            List<OffsetAnswer> old = kept.stream()
-                    .filter(each -> Math.abs(nowWallMs - each.wallMs()) > KEPT_MS)
-                    .toList();
-            kept.removeIf(each -> old.stream().anyMatch(first -> isOfSamePartition(first, each)));
-            all.addAll(kept);
+        for (var partitions : byConnection.values()) {
+            partitions
+                    .values()
+                    .removeIf(kept -> Math.abs(nowWallMs - kept.getFirst().wallMs()) > KEPT_MS);
+            partitions.values().forEach(all::addAll);
         }
-        byConnection.values().removeIf(List::isEmpty);
+        byConnection.values().removeIf(Map::isEmpty);
         return all;
-    }
-
-    private static boolean hasRoom(List<OffsetAnswer> kept, OffsetAnswer answer) {
-        return kept.stream().anyMatch(each -> isOfSamePartition(each, answer))
-                || kept.stream()
-                                .map(each -> new TopicPartition(each.topic(), each.partition()))
-                                .distinct()
-                                .count()
-                        < MAX_PARTITIONS;
-    }
-
-    private static boolean isLike(OffsetAnswer one, OffsetAnswer other) {
-        return isOfSamePartition(one, other) && one.kind().equals(other.kind());
-    }
-
-    private static boolean isOfSamePartition(OffsetAnswer one, OffsetAnswer other) {
-        return one.partition() == other.partition() && one.topic().equals(other.topic());
     }
 }

@@ -19,7 +19,7 @@ class OffsetAnswersTest {
         answers.add("a", answer(3, EARLIEST, 0));
         answers.add("a", answer(4, LATEST, 0));
 
-        assertThat(answers.recent(5)).extracting(OffsetAnswer::wallMs).containsExactly(1L, 2L, 4L);
+        assertThat(answers.recent(5)).extracting(OffsetAnswer::wallMs).containsExactlyInAnyOrder(1L, 2L, 4L);
     }
 
     @Test
