@@ -129,6 +129,7 @@
         <forkCount>1</forkCount>
         <groups>measure</groups>
         <test.quiet>false</test.quiet>
+        <test.cpuLimit>true</test.cpuLimit>
         <test.timeout>30d</test.timeout>
         <surefire.timeout>0</surefire.timeout>
         <test.skipped.tag />
@@ -142,6 +143,7 @@
       </activation>
       <properties>
         <test.quiet>false</test.quiet>
+        <test.cpuLimit>true</test.cpuLimit>
         <test.timeout>30d</test.timeout>
         <surefire.timeout>0</surefire.timeout>
         <test.skipped.tag />
@@ -348,6 +350,8 @@
     <highwater.archive.after>12</highwater.archive.after>
     <!-- What a test prints goes to target/test-output, and is shown only if it fails. -->
     <test.quiet>true</test.quiet>
+    <!-- Whether CPU time on an event loop or under a partition's lock fails a test. That needs a quiet machine. -->
+    <test.cpuLimit>false</test.cpuLimit>
     <coverage.agent />
     <!-- The optimising compiler, level 4, pays only in runs of several minutes. -->
     <test.compiler.level>1</test.compiler.level>
@@ -357,7 +361,8 @@
       -Dio.netty.leakDetection.acquireAndReleaseOnly=true
       -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=128m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote
       -Djunit.jupiter.execution.timeout.default=${test.timeout} -Djunit.jupiter.execution.timeout.threaddump.enabled=true
-      -Djunit.jupiter.execution.timeout.mode=disabled_on_debug -Dhighwater.test.quiet=${test.quiet}</test.jvm>
+      -Djunit.jupiter.execution.timeout.mode=disabled_on_debug -Dhighwater.test.quiet=${test.quiet}
+      -Dhighwater.test.cpuLimit=${test.cpuLimit}</test.jvm>
   </properties>
 
   <dependencyManagement>

@@ -10,15 +10,15 @@ import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * Fails each test during which blocking calls or CPU time held up an event loop or a partition's lock for too long,
- * with the stack trace. A slow or paused machine fails none. For the tests of the broker itself, whose modules register
- * it.
+ * Fails each test during which a blocking call held up an event loop or a partition's lock, with the stack trace. CPU
+ * time counts only with {@code -Dhighwater.test.cpuLimit=true}. For the tests of the broker itself, whose modules
+ * register it.
  */
 public final class FailOnStalls implements AfterEachCallback, AfterAllCallback {
     private static final LinkedBlockingQueue<Stall> STALLS = new LinkedBlockingQueue<>(100);
 
     static {
-        var unused = StallWatch.watchForBugs(STALLS::offer);
+        var unused = StallWatch.watchForBugs(Boolean.getBoolean("highwater.test.cpuLimit"), STALLS::offer);
     }
 
     @Override

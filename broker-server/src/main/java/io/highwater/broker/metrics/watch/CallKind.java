@@ -29,14 +29,20 @@ enum CallKind {
 
     /** A lock parks its waiters, but only its holder decides for how long. */
     private static final Pattern LOCKS =
-            anyOf("java.util.concurrent.locks.*Lock.(lock|readLock|writeLock)(Interruptibly)?");
+            anyOf("java.util.concurrent.locks.*Lock.(lock|readLock|writeLock|try(Read|Write)?Lock)(Interruptibly)?");
 
-    private static final Pattern CLASS_LOADING = anyOf("java.lang.ClassLoader.*", ".*<clinit>");
+    /** These may block inside: loading a class, writing a log line, and an event loop that is idle or ends. */
+    private static final Pattern PERMITTED_CALLS = anyOf(
+            "java.lang.ClassLoader.*",
+            ".*<clinit>",
+            "java.io.PrintStream.*",
+            "io.netty.util.concurrent.SingleThreadEventExecutor.(takeTask|confirmShutdown)");
+
     private static final Pattern SYSTEM_CALLS = anyOf(
             "sun.nio.ch.*", "java.io.*", "io.netty.channel.*", "jdk.internal.misc.Unsafe.*", "java.lang.Thread.*");
 
     static CallKind of(List<StackTraceElement> stack) {
-        if (stack.isEmpty() || has(stack, CLASS_LOADING)) {
+        if (stack.isEmpty() || has(stack, PERMITTED_CALLS)) {
             return PERMITTED;
         }
         if (has(stack, BLOCKING_CALLS)) {

@@ -25,6 +25,11 @@ final class OwnTime {
         }
     }
 
+    /** The time in blocking calls alone. */
+    long blockedMs() {
+        return TimeUnit.NANOSECONDS.toMillis(blockedNanos);
+    }
+
     /** @param warmUpNanos the CPU time that is excused because the JVM has compiled and loaded classes */
     long ms(long warmUpNanos) {
         return TimeUnit.NANOSECONDS.toMillis(blockedNanos + Math.max(0, cpuNanos - warmUpNanos));

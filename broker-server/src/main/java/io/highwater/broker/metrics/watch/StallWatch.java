@@ -6,6 +6,7 @@ import java.lang.management.CompilationMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
 import java.lang.management.ThreadMXBean;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -61,10 +62,12 @@ public final class StallWatch {
     private final Map<ThreadActivity, Watched> watched = new HashMap<>();
 
     /** While there are any, the short interval is used whenever there is activity. */
-    private final List<Consumer<Stall>> bugListeners = new CopyOnWriteArrayList<>();
+    private final List<BugListener> bugListeners = new CopyOnWriteArrayList<>();
 
     /** Guarded by this. */
     private @Nullable Thread thread;
+
+    private record BugListener(boolean countsCpu, Consumer<Stall> consumer) {}
 
     private StallWatch() {}
 
@@ -80,12 +83,14 @@ public final class StallWatch {
     /**
      * For tests: reports only stalls whose {@link OwnTime} is over the limit, also if only by a little. This costs 1 %
      * of a processor.
+     *
+     * @param countsCpu if false, only blocking calls count, and a busy machine cannot make code seem to call one
      */
-    public static Runnable watchForBugs(Consumer<Stall> listener) {
-        return INSTANCE.add(INSTANCE.bugListeners, listener);
+    public static Runnable watchForBugs(boolean countsCpu, Consumer<Stall> listener) {
+        return INSTANCE.add(INSTANCE.bugListeners, new BugListener(countsCpu, listener));
     }
 
-    private synchronized Runnable add(List<Consumer<Stall>> to, Consumer<Stall> listener) {
+    private synchronized <T> Runnable add(List<T> to, T listener) {
         to.add(listener);
         if (thread == null) {
             thread = Threads.create("highwater-stall-watch", this::run);
@@ -131,7 +136,7 @@ public final class StallWatch {
             return List.of();
         }
         List<StackTraceElement> stack = List.of(waiter.getStackTrace());
-        if (waiter.getLockOwnerId() < 0) {
+        if (waiter.getLockOwnerId() < 0 || CallKind.of(stack) == CallKind.PERMITTED) {
             return stack;
         }
         // Both are read at one moment, because the holder may have released the lock by now.
@@ -141,7 +146,14 @@ public final class StallWatch {
             return stack;
         }
         List<StackTraceElement> holder = List.of(both[1].getStackTrace());
-        return CallKind.of(holder) == CallKind.BLOCKING ? holder : stack;
+        return CallKind.of(holder) == CallKind.BLOCKING && !passesThroughWait(both[1], both[0]) ? holder : stack;
+    }
+
+    /** At both ends of {@code Object.wait}, a thread holds that monitor for as long as it has no processor. */
+    private static boolean passesThroughWait(ThreadInfo holder, ThreadInfo waiter) {
+        String awaited = holder.getLockName();
+        return holder.getStackTrace()[0].getClassName().equals(Object.class.getName())
+                && (awaited == null || awaited.equals(waiter.getLockName()));
     }
 
     /** The time that the JVM has spent on compiling and loading classes so far. */
@@ -235,7 +247,7 @@ public final class StallWatch {
         private long busyNanos;
         private long warmUpBefore;
         private boolean reported;
-        private boolean reportedAsBug;
+        private final List<BugListener> informed = new ArrayList<>();
         private OwnTime ownTime = new OwnTime();
         private List<StackTraceElement> stack = List.of();
 
@@ -247,7 +259,7 @@ public final class StallWatch {
         void begin() {
             busyNanos = 0;
             reported = false;
-            reportedAsBug = false;
+            informed.clear();
             ownTime = new OwnTime();
             stack = List.of();
         }
@@ -263,7 +275,7 @@ public final class StallWatch {
                 warmUpBefore = warmUpNanos();
             }
             busyNanos += usedNanos + (activity.isWaiting() ? TimeUnit.MILLISECONDS.toNanos(SHORT_INTERVAL_MS) : 0);
-            if (!bugListeners.isEmpty() && !reportedAsBug && !activity.isExcused()) {
+            if (informed.size() < bugListeners.size() && !activity.isExcused()) {
                 lookForBug(usedNanos, continues);
             }
             long limitNanos = TimeUnit.MILLISECONDS.toNanos(LIMIT_MS);
@@ -276,7 +288,8 @@ public final class StallWatch {
             }
             if (busyNanos > limitNanos + warmUpNanos() - warmUpBefore && !stack.isEmpty()) {
                 reported = true;
-                report(listeners, TimeUnit.NANOSECONDS.toMillis(busyNanos), stack);
+                Stall stall = stall(TimeUnit.NANOSECONDS.toMillis(busyNanos), stack);
+                listeners.forEach(listener -> listener.accept(stall));
             }
         }
 
@@ -291,16 +304,17 @@ public final class StallWatch {
                 return;
             }
             ownTime.add(CallKind.of(now), state, usedNanos);
-            long ownMs = ownTime.ms(warmUpNanos() - warmUpBefore);
-            if (ownMs > LIMIT_MS) {
-                reportedAsBug = true;
-                report(bugListeners, ownMs, now);
+            for (BugListener listener : bugListeners) {
+                long ownMs = listener.countsCpu ? ownTime.ms(warmUpNanos() - warmUpBefore) : ownTime.blockedMs();
+                if (ownMs > LIMIT_MS && !informed.contains(listener)) {
+                    informed.add(listener);
+                    listener.consumer.accept(stall(ownMs, now));
+                }
             }
         }
 
-        private void report(List<Consumer<Stall>> to, long ms, List<StackTraceElement> at) {
-            Stall stall = new Stall(kind, activity.thread().getName(), ms, at);
-            to.forEach(listener -> listener.accept(stall));
+        private Stall stall(long ms, List<StackTraceElement> at) {
+            return new Stall(kind, activity.thread().getName(), ms, at);
         }
     }
 }

@@ -8,14 +8,14 @@ import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * Fails each test in which blocking calls or CPU time held up an event loop or a partition's lock for too long, with
- * the stack trace. JUnit loads this extension for all tests of this module.
+ * Fails each test in which a blocking call held up an event loop or a partition's lock, with the stack trace. CPU time
+ * counts only with {@code -Dhighwater.test.cpuLimit=true}. JUnit loads this extension for all tests of this module.
  */
 public class FailTestOnStall implements AfterEachCallback, AfterAllCallback {
     private static final LinkedBlockingQueue<Stall> STALLS = new LinkedBlockingQueue<>(100);
 
     static {
-        var unused = StallWatch.watchForBugs(STALLS::offer);
+        var unused = StallWatch.watchForBugs(Boolean.getBoolean("highwater.test.cpuLimit"), STALLS::offer);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.highwater.broker.metrics.watch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -36,6 +37,27 @@ class OwnTimeTest {
         }
 
         assertThat(time.ms(0)).isEqualTo(expectedMs);
+    }
+
+    /** The thread sleeps for a garbage collection, a page or a lock, or its event loop has no task. */
+    @ParameterizedTest
+    @CsvSource({
+        "java.util.HashMap.get, S",
+        "java.util.HashMap.get, D",
+        "java.util.HashMap.get, R",
+        "java.util.concurrent.locks.LockSupport.park java.util.concurrent.locks.StampedLock.tryReadLock, S",
+        "java.util.concurrent.locks.LockSupport.park io.netty.util.concurrent.SingleThreadEventExecutor.takeTask, S",
+        "java.io.RandomAccessFile.open java.lang.ClassLoader.loadClass, D"
+    })
+    void aDelayOfTheMachineIsNoBlockingCall(String methods, char state) {
+        List<StackTraceElement> stack = Stream.of(methods.split(" "))
+                .map(method -> method.split("[.](?=\\w+$)", 2))
+                .map(names -> new StackTraceElement(names[0], names[1], null, 1))
+                .toList();
+
+        time.add(CallKind.of(stack), new SystemState(state, 0), 10 * MS);
+
+        assertThat(time.blockedMs()).isZero();
     }
 
     @Test

@@ -1,25 +1,38 @@
 package io.highwater.broker.metrics.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.highwater.harness.OwnThread;
 import io.netty.channel.DefaultEventLoop;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
 import java.nio.channels.Pipe;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(120)
 class StallWatchTest {
@@ -28,13 +41,16 @@ class StallWatchTest {
     private final List<Stall> stalls = new CopyOnWriteArrayList<>();
     private final DefaultEventLoop loop = new DefaultEventLoop();
     private final CompletableFuture<Stall> bug = new CompletableFuture<>();
+    private final CompletableFuture<Stall> bugWithCpu = new CompletableFuture<>();
     private Runnable stopWatching;
     private Runnable stopWatchingForBugs;
+    private Runnable stopWatchingForCpu;
 
     @BeforeEach
     void watch() {
         stopWatching = StallWatch.watch(stalls::add);
-        stopWatchingForBugs = StallWatch.watchForBugs(bug::complete);
+        stopWatchingForBugs = StallWatch.watchForBugs(false, bug::complete);
+        stopWatchingForCpu = StallWatch.watchForBugs(true, bugWithCpu::complete);
         onLoop(() -> ThreadActivity.isEventLoop(loop, loop::pendingTasks));
     }
 
@@ -42,19 +58,21 @@ class StallWatchTest {
     void endWatching() {
         stopWatching.run();
         stopWatchingForBugs.run();
+        stopWatchingForCpu.run();
         var unused = loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
         FailTestOnStall.forget();
     }
 
     @Test
-    void findsAnEventLoopThatWorksLongOnOneTask() {
+    void longWorkOnAnEventLoopIsAStallAndABugOnlyIfCpuTimeCounts() {
         onLoop(this::workUntilFound);
 
         Stall stall = stalls.get(0);
         assertThat(stall.kind()).isEqualTo(Stall.Kind.EVENT_LOOP);
         assertThat(stall.busyMs()).isGreaterThanOrEqualTo(StallWatch.LIMIT_MS);
         assertThat(stall.toString()).contains("StallWatchTest.workUntilFound");
-        assertThat(bug.join().toString()).contains("StallWatchTest.workUntilFound");
+        assertThat(bugWithCpu.join().toString()).contains("StallWatchTest.workUntilFound");
+        assertThat(bug).isNotDone();
     }
 
     @Test
@@ -116,9 +134,53 @@ class StallWatchTest {
         assertThat(bug.join().toString()).contains("CompletableFuture.join");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"Thread.sleep", "Object.wait", "Thread.join", "Semaphore.acquire", "NioSocketImpl.accept"})
+    void aBlockingCallOnAnEventLoopIsABug(String call) throws Exception {
+        Thread test = Thread.currentThread();
+        Thread loopThread = loop.submit(Thread::currentThread).get();
+        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            var unused = loop.submit(() -> {
+                ThreadActivity.begins();
+                switch (call) {
+                    case "Thread.sleep" -> Thread.sleep(Duration.ofHours(1));
+                    case "Object.wait" -> waitForever(new Object());
+                    case "Thread.join" -> test.join();
+                    case "Semaphore.acquire" -> new Semaphore(0).acquire();
+                    default -> socket.accept().close();
+                }
+                return null;
+            });
+            try {
+                assertThat(bug.get().toString()).contains(call);
+            } finally {
+                loopThread.interrupt();
+            }
+        }
+    }
+
+    /** Opening a named pipe waits for its other end, as opening a file waits for a disk that hangs. */
     @Test
-    void waitingForALockWhoseHolderDoesNotBlockIsAStallButNoBug() {
-        whileTheLoopWaitsForMyLock(() -> {
+    @EnabledOnOs(OS.LINUX)
+    void openingAFileOnAnEventLoopIsABug(@TempDir Path directory) throws Exception {
+        Path pipe = directory.resolve("pipe");
+        assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor())
+                .isZero();
+        var unused = loop.submit(() -> {
+            ThreadActivity.begins();
+            FileChannel.open(pipe).close();
+            return null;
+        });
+
+        assertThat(bug.get().toString()).contains("FileChannel.open");
+        Files.newOutputStream(pipe).close();
+    }
+
+    /** A holder that computes stands for one that has lost its processor. */
+    @ParameterizedTest
+    @EnumSource
+    void waitingForALockWhoseHolderDoesNotBlockIsAStallButNoBug(Locking locking) {
+        whileTheLoopWaitsForMyLock(locking, () -> {
             while (stalls.isEmpty()) {
                 Thread.onSpinWait();
             }
@@ -129,11 +191,30 @@ class StallWatchTest {
         assertThat(bug).isNotDone();
     }
 
-    @Test
-    void waitingForALockWhoseHolderBlocksIsABug() {
-        whileTheLoopWaitsForMyLock(bug::join);
+    @ParameterizedTest
+    @EnumSource
+    void waitingForALockWhoseHolderBlocksIsABug(Locking locking) {
+        whileTheLoopWaitsForMyLock(locking, bug::join);
 
         assertThat(bug.join().toString()).contains("CompletableFuture.join");
+    }
+
+    @Test
+    void waitingForALockToLoadAClassIsNoBugEvenIfItsHolderBlocks() throws Exception {
+        ClassLoader loader = new ClassLoader() {};
+        Thread loopThread = loop.submit(Thread::currentThread).get();
+        synchronized (loader) {
+            var unused = loop.submit(() -> {
+                ThreadActivity.begins();
+                return loader.loadClass("java.lang.String");
+            });
+            do {
+                pause();
+            } while (loopThread.getState() != Thread.State.BLOCKED);
+            pause();
+        }
+
+        assertThat(bug).isNotDone();
     }
 
     @Test
@@ -158,16 +239,18 @@ class StallWatchTest {
     }
 
     @Test
+    @Tag("measure")
     void manyShortTasksAreNoStall() {
         for (int i = 0; i < 60; i++) {
             loop.execute(() -> workFor(3));
         }
         onLoop(() -> {});
 
-        assertThat(bug).isNotDone();
+        assertThat(bugWithCpu).isNotDone();
     }
 
     @Test
+    @Tag("measure")
     void manyShortLocksAreNoStall() {
         WatchedLock lock = new WatchedLock();
         for (int i = 0; i < 60; i++) {
@@ -179,7 +262,7 @@ class StallWatchTest {
             }
         }
 
-        assertThat(bug).isNotDone();
+        assertThat(bugWithCpu).isNotDone();
     }
 
     @Test
@@ -230,22 +313,51 @@ class StallWatchTest {
         static void use() {}
     }
 
-    private void whileTheLoopWaitsForMyLock(Runnable task) {
+    enum Locking {
+        MONITOR,
+        LOCK,
+        TIMED_LOCK;
+
+        void run(ReentrantLock lock, Runnable task) {
+            if (this == MONITOR) {
+                inMonitorOf(lock, task);
+                return;
+            }
+            if (this == LOCK) {
+                lock.lock();
+            } else {
+                assertThatCode(() -> lock.tryLock(1, TimeUnit.HOURS)).doesNotThrowAnyException();
+            }
+            try {
+                task.run();
+            } finally {
+                lock.unlock();
+            }
+        }
+
+        private static void inMonitorOf(Object monitor, Runnable task) {
+            synchronized (monitor) {
+                task.run();
+            }
+        }
+    }
+
+    private void whileTheLoopWaitsForMyLock(Locking locking, Runnable task) {
         ReentrantLock lock = new ReentrantLock();
-        lock.lock();
-        try {
+        locking.run(lock, () -> {
             loop.execute(() -> {
                 ThreadActivity.begins();
-                lock.lock();
-                try {
-                    ThreadActivity.begins();
-                } finally {
-                    lock.unlock();
-                }
+                locking.run(lock, ThreadActivity::begins);
             });
             task.run();
-        } finally {
-            lock.unlock();
+        });
+    }
+
+    private static void waitForever(Object monitor) throws InterruptedException {
+        synchronized (monitor) {
+            while (true) {
+                monitor.wait();
+            }
         }
     }
 
@@ -258,7 +370,7 @@ class StallWatchTest {
     }
 
     private void workUntilFound() {
-        while (stalls.isEmpty() || !bug.isDone()) {
+        while (stalls.isEmpty() || !bugWithCpu.isDone()) {
             Thread.onSpinWait();
         }
     }
