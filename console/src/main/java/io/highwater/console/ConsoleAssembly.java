@@ -56,7 +56,7 @@ public final class ConsoleAssembly implements ConsolePlugin {
         AtomicReference<@Nullable RecordSearches> records = new AtomicReference<>();
         Consumer<BrokerParts> onBroker = broker -> {
             SetbackWatch setbacks = new SetbackWatch(why, broker.groups(), broker.marks());
-            var unused = thread.every(CommitMarks.PERIOD_MS, setbacks::look);
+            thread.every(CommitMarks.PERIOD_MS, setbacks::look);
             RecordSearches searches =
                     new RecordSearches(broker.reads().apply(RecordSearches.maxBatchBytes()), registry);
             broker.atStop().accept(searches::close);

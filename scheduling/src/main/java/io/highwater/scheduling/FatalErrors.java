@@ -32,6 +32,10 @@ public final class FatalErrors {
         return before == null ? OF_THREAD::remove : () -> OF_THREAD.set(before);
     }
 
+    static @Nullable Listener ofThread() {
+        return OF_THREAD.get();
+    }
+
     /** Stops the node of this thread if the failure or one of its causes is fatal. */
     public static void check(Throwable failure) {
         Listener node = OF_THREAD.get();

@@ -1,11 +1,10 @@
 package io.highwater.scheduling;
 
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Makes every thread of this module except those of Vert.x. Each is a daemon, so a hung one does not keep the JVM alive, and
+ * Makes every thread, except those of libraries. Each is a daemon, so a hung one does not keep the JVM alive, and
  * reports what it does not catch to {@link FatalErrors}.
  */
 public final class Threads {
@@ -13,27 +12,46 @@ public final class Threads {
 
     /** Not started yet. */
     public static Thread create(String name, Runnable task) {
-        Thread thread = new Thread(task, name);
+        return create(name, 0, task);
+    }
+
+    /** @param stackBytes 0 for the usual size */
+    public static Thread create(String name, long stackBytes, Runnable task) {
+        Thread thread = new Thread(null, task, name, stackBytes);
         thread.setDaemon(true);
         thread.setUncaughtExceptionHandler(FatalErrors::onUncaught);
         return thread;
     }
 
-    /** All its threads have this name. */
-    public static ThreadFactory named(String name) {
-        return task -> create(name, task);
+    /** Runs a task on a new thread. */
+    public static Thread start(String name, Runnable task) {
+        Thread thread = create(name, task);
+        thread.start();
+        return thread;
     }
 
-    /** Its threads are {@code name-1}, {@code name-2} and so on. */
-    public static ThreadFactory numbered(String name) {
+    /**
+     * For a pool. Its threads belong to the node of the calling thread, even if another thread starts them. They are
+     * {@code name-1}, {@code name-2} and so on, unless the pool has only one.
+     */
+    static ThreadFactory ofPool(String name, int maxThreads, long stackBytes) {
+        FatalErrors.Listener node = FatalErrors.ofThread();
         AtomicInteger number = new AtomicInteger();
-        return task -> create(name + "-" + number.incrementAndGet(), task);
+        return work -> create(maxThreads == 1 ? name : name + "-" + number.incrementAndGet(), stackBytes, () -> {
+            if (node != null) {
+                var unused = FatalErrors.bindThread(node);
+            }
+            work.run();
+        });
     }
 
-    /** Has one thread from its first task on, and forgets a cancelled task at once. */
-    public static ScheduledThreadPoolExecutor timer(String name) {
-        ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, named(name));
-        timer.setRemoveOnCancelPolicy(true);
-        return timer;
+    /** For a pool that all nodes of a JVM share. Its threads belong to none of them. */
+    static ThreadFactory shared(String name) {
+        return Thread.ofPlatform()
+                .name(name)
+                .daemon()
+                .inheritInheritableThreadLocals(false)
+                .uncaughtExceptionHandler(FatalErrors::onUncaught)
+                .factory();
     }
 }

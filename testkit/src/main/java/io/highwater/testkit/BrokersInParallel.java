@@ -1,6 +1,7 @@
 package io.highwater.testkit;
 
 import io.highwater.broker.boot.StopRequest;
+import io.highwater.scheduling.Threads;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -37,19 +38,15 @@ final class BrokersInParallel {
         Queue<RuntimeException> failures = new ConcurrentLinkedQueue<>();
         List<Thread> threads = new ArrayList<>();
         for (TestBroker broker : brokers) {
-            Thread thread = new Thread(
-                    () -> {
-                        try {
-                            action.accept(broker);
-                        } catch (RuntimeException e) {
-                            failures.add(e);
-                        } catch (Error e) {
-                            failures.add(new IllegalStateException("broker " + broker.id() + " did not " + what, e));
-                        }
-                    },
-                    "highwater-testkit-" + what + "-" + broker.id());
-            thread.start();
-            threads.add(thread);
+            threads.add(Threads.start("highwater-testkit-" + what + "-" + broker.id(), () -> {
+                try {
+                    action.accept(broker);
+                } catch (RuntimeException e) {
+                    failures.add(e);
+                } catch (Error e) {
+                    failures.add(new IllegalStateException("broker " + broker.id() + " did not " + what, e));
+                }
+            }));
         }
         threads.forEach(BrokersInParallel::join);
         RuntimeException first = failures.poll();

@@ -1,5 +1,6 @@
 package io.highwater.testkit;
 
+import io.highwater.scheduling.Threads;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -29,9 +30,7 @@ final class ChildJvm {
             Directories.delete(directory);
             throw e;
         }
-        Thread output = new Thread(this::readOutput, "highwater-child-output");
-        output.setDaemon(true);
-        output.start();
+        Threads.start("highwater-child-output", this::readOutput);
     }
 
     boolean isAlive() {

@@ -1,6 +1,7 @@
 package io.highwater.testkit;
 
 import io.highwater.broker.config.SettingTable;
+import io.highwater.scheduling.ThreadPool;
 import io.highwater.scheduling.Threads;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -14,7 +15,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -45,7 +45,7 @@ final class ChildMain {
     private static final long MAX_END_SECONDS = 10;
 
     private final Map<String, PlainBrokers> clusters = new HashMap<>();
-    private final ExecutorService worker = Executors.newSingleThreadExecutor(Threads.named("highwater-child"));
+    private final ExecutorService worker = ThreadPool.single("highwater-child", ThreadPool.LIMITED_BY_CALLER);
     private int created;
 
     private ChildMain() {}

@@ -34,6 +34,6 @@ final class FirstStart {
     }
 
     static void aside(Runnable work) {
-        Threads.create("highwater-preload", work).start();
+        Threads.start("highwater-preload", work);
     }
 }

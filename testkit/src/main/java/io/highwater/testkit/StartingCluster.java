@@ -12,8 +12,7 @@ final class StartingCluster implements AutoCloseable {
 
     StartingCluster(HighwaterTestCluster.Builder builder) {
         builder.onAddresses(addresses::complete);
-        started = CompletableFuture.supplyAsync(
-                builder::start, task -> Threads.create("highwater-start", task).start());
+        started = CompletableFuture.supplyAsync(builder::start, task -> Threads.start("highwater-start", task));
     }
 
     /** Waits only until the ports are chosen. */

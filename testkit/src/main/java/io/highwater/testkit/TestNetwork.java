@@ -2,14 +2,14 @@ package io.highwater.testkit;
 
 import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.api.configs.Kafka3Topics;
-import io.highwater.scheduling.Threads;
+import io.highwater.scheduling.Clock;
+import io.highwater.scheduling.Timers;
 import io.vertx.core.Future;
 import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -27,7 +27,7 @@ final class TestNetwork implements AutoCloseable {
     private final NetworkLinks links = new NetworkLinks();
     private final Relays relays = new Relays(links);
     private final Map<Integer, Integer> brokerByPort = new ConcurrentHashMap<>();
-    private final ScheduledThreadPoolExecutor clock = Threads.timer("highwater-testkit-clock");
+    private final Timers clock = new Timers("highwater-testkit-clock", Clock.SYSTEM);
     private final ConnectedClients clients;
     private final MemberConnections members =
             new MemberConnections(() -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));

@@ -61,7 +61,7 @@ record WaitingMembers(TestBroker coordinator, MemberConnections connections, Sch
     private void removeClosed(String group) {
         for (Member member : connections.disconnected(group)) {
             if (ClosedConsumers.contains(member.id()) && connections.forget(member)) {
-                Threads.create("highwater-testkit-leave", () -> remove(member)).start();
+                Threads.start("highwater-testkit-leave", () -> remove(member));
             }
         }
     }

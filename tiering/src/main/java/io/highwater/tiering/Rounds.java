@@ -1,5 +1,7 @@
 package io.highwater.tiering;
 
+import io.highwater.scheduling.Clock;
+import io.highwater.scheduling.Timers;
 import io.highwater.tiering.access.Activity;
 import io.highwater.tiering.access.ByteQuota;
 import io.highwater.tiering.access.RemoteStore;
@@ -14,8 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -43,7 +43,7 @@ final class Rounds {
     private final Problems problems;
     private final ByteQuota copyQuota;
     private final Ownership ownership;
-    private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, Workers.threads("tiering"));
+    private final Timers timer = new Timers("highwater-tiering", Clock.SYSTEM);
     private final Workers followers;
     private final Workers copiers;
     private final Workers deleters;
@@ -75,36 +75,24 @@ final class Rounds {
         followers = new Workers("tiering-metadata", settings.get().metadataThreads());
         copiers = new Workers("tiering-copy", settings.get().copyThreads());
         deleters = new Workers("tiering-delete", settings.get().deleteThreads());
-        timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 
     /** @param inEachRound other periodic work */
     void start(Runnable inEachRound) {
-        var unused = timer.scheduleWithFixedDelay(
-                () -> {
-                    inEachRound.run();
-                    round(true);
-                },
-                0,
-                settings.get().intervalMs(),
-                TimeUnit.MILLISECONDS);
+        timer.every(0, settings.get().intervalMs(), () -> {
+            inEachRound.run();
+            round(true);
+        });
     }
 
     /** Reads the metadata of a partition soon. */
     void hurry(TopicIdPartition partition) {
         urgent.add(partition);
         if (isSoon.compareAndSet(false, true)) {
-            try {
-                var unused = timer.schedule(
-                        () -> {
-                            isSoon.set(false);
-                            round(false);
-                        },
-                        SOON_MS,
-                        TimeUnit.MILLISECONDS);
-            } catch (RejectedExecutionException closed) {
-                urgent.clear();
-            }
+            timer.after(SOON_MS, () -> {
+                isSoon.set(false);
+                round(false);
+            });
         }
     }
 
@@ -115,17 +103,13 @@ final class Rounds {
 
     /** Runs a task on the thread of the rounds, unless they have ended. */
     void between(Runnable task) {
-        try {
-            timer.execute(task);
-        } catch (RejectedExecutionException closed) {
-            // Nothing is left to resize.
-        }
+        timer.after(0, task);
     }
 
     void resize(int spareCopiers, int spareDeleters) {
-        Workers.resize(followers.pool(), settings.get().metadataThreads());
-        Workers.resize(copiers.pool(), settings.get().copyThreads() + spareCopiers);
-        Workers.resize(deleters.pool(), settings.get().deleteThreads() + spareDeleters);
+        followers.pool().resize(settings.get().metadataThreads());
+        copiers.pool().resize(settings.get().copyThreads() + spareCopiers);
+        deleters.pool().resize(settings.get().deleteThreads() + spareDeleters);
     }
 
     List<ThreadPoolExecutor> pools() {

@@ -1,5 +1,7 @@
 package io.highwater.tiering;
 
+import io.highwater.scheduling.ThreadPool;
+import io.highwater.scheduling.Threads;
 import io.highwater.storage.log.RemoteEnd;
 import io.highwater.storage.log.SharedLog;
 import io.highwater.storage.segment.TimestampedOffset;
@@ -29,7 +31,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -59,7 +60,7 @@ public final class Tiering implements AutoCloseable {
     private final Problems problems;
     private final Rounds rounds;
     private final HangWatch hangs;
-    private final ThreadPoolExecutor readers;
+    private final ThreadPool readers;
     private final RemoteReader reader;
     private final RemoteTimestamps timestamps = new RemoteTimestamps();
     private final Workers rebuilds;
@@ -77,8 +78,7 @@ public final class Tiering implements AutoCloseable {
         problems = new Problems(host);
         rounds = new Rounds(host, topic, store, claim, settings, problems, nanos);
         hangs = new HangWatch(problems, nanos, this::end);
-        readers = Workers.pool(
-                "tiering-read", atStart.readerThreads(), new LinkedBlockingQueue<>(atStart.maxWaitingReads()));
+        readers = new ThreadPool("highwater-tiering-read", atStart.readerThreads(), atStart.maxWaitingReads());
         reader = new RemoteReader(
                 store,
                 readers,
@@ -123,8 +123,8 @@ public final class Tiering implements AutoCloseable {
     private void resize() {
         TieringSettings now = settings.get();
         rounds.resize(spare(Activity.COPY), spare(Activity.DELETE));
-        Workers.resize(readers, now.readerThreads() + spare(Activity.FETCH));
-        Workers.resize(rebuilds.pool(), now.metadataThreads() + spare(Activity.REBUILD));
+        readers.resize(now.readerThreads() + spare(Activity.FETCH));
+        rebuilds.pool().resize(now.metadataThreads() + spare(Activity.REBUILD));
     }
 
     private int spare(Activity activity) {
@@ -308,9 +308,7 @@ public final class Tiering implements AutoCloseable {
     }
 
     private static Thread runAside(Runnable mayHang) {
-        Thread thread = Workers.threads("tiering-stop").newThread(mayHang);
-        thread.start();
-        return thread;
+        return Threads.start("highwater-tiering-stop", mayHang);
     }
 
     private List<ThreadPoolExecutor> pools() {

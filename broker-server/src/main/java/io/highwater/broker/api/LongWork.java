@@ -7,7 +7,7 @@ import io.highwater.broker.limits.memory.MemoryPool;
 import io.highwater.broker.limits.memory.Pool;
 import io.highwater.broker.limits.queue.TurnQueue;
 import io.highwater.broker.limits.queue.TurnQueue.Turn;
-import io.highwater.scheduling.Threads;
+import io.highwater.scheduling.ThreadPool;
 import io.highwater.wire.frame.PreEncodedMessage;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -18,10 +18,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -61,7 +58,7 @@ public final class LongWork implements AutoCloseable {
     private final Map<Optional<DirectoryDisk>, TurnQueue> searches = new ConcurrentHashMap<>();
 
     /** The queues limit their number. */
-    private final ExecutorService workers = Executors.newCachedThreadPool(workerThreads());
+    private final ThreadPool workers = new ThreadPool("highwater-long-work", ThreadPool.LIMITED_BY_CALLER, 0);
 
     private record Line(Object client, int apiKey) {}
 
@@ -137,14 +134,6 @@ public final class LongWork implements AutoCloseable {
         return hasTurn ? call(encoded) : respond(request, encoded);
     }
 
-    private static ThreadFactory workerThreads() {
-        ThreadFactory threads = Threads.numbered("highwater-long-work");
-        return task -> threads.newThread(() -> {
-            IS_WORKER.set(true);
-            task.run();
-        });
-    }
-
     private static <T extends @Nullable Object> Future<T> callOn(Executor threads, Supplier<Future<T>> work) {
         Promise<T> result = Promise.promise();
         threads.execute(() -> call(work).onComplete(result));
@@ -173,7 +162,10 @@ public final class LongWork implements AutoCloseable {
     private void ask(TurnQueue in, Object line, BooleanSupplier mayBegin, Consumer<Turn> work) {
         var unused = in.ask(line, mayBegin, turn -> {
             try {
-                workers.execute(() -> work.accept(turn));
+                workers.execute(() -> {
+                    IS_WORKER.set(true);
+                    work.accept(turn);
+                });
             } catch (RejectedExecutionException stopping) {
                 // The connections have ended, so nobody waits for it.
             }

@@ -11,6 +11,7 @@ import io.highwater.broker.backup.store.StoreRetries;
 import io.highwater.broker.limits.memory.HeapBound;
 import io.highwater.coordination.history.Phrases;
 import io.highwater.scheduling.Clock;
+import io.highwater.scheduling.Timers;
 import io.highwater.tiering.store.MissingObjectException;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -21,9 +22,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
@@ -49,7 +47,7 @@ final class BackupSession {
     private final BackupStore store;
     private final Executor worker;
     private final Cut cut;
-    private final ScheduledFuture<?> watching;
+    private final Runnable endWatch;
     private final CompletableFuture<Void> over = new CompletableFuture<>();
     private final AtomicLong uploadedBytes = new AtomicLong();
 
@@ -64,12 +62,7 @@ final class BackupSession {
     private volatile long leftBytes;
     private volatile @Nullable String whyEnded;
 
-    BackupSession(
-            BackupStep first,
-            BackupServices services,
-            BackupStore store,
-            Executor worker,
-            ScheduledExecutorService watch) {
+    BackupSession(BackupStep first, BackupServices services, BackupStore store, Executor worker, Timers watch) {
         this.attemptId = first.attemptId();
         this.brokers = first.brokers();
         this.services = services;
@@ -77,8 +70,7 @@ final class BackupSession {
         this.store = store.with(new StoreRetries(options.waitMs(), this::onRetry));
         this.worker = worker;
         this.cut = new Cut(services);
-        this.watching =
-                watch.scheduleWithFixedDelay(this::watch, WATCH_EVERY_MS, WATCH_EVERY_MS, TimeUnit.MILLISECONDS);
+        this.endWatch = watch.every(WATCH_EVERY_MS, WATCH_EVERY_MS, this::watch);
     }
 
     boolean isOf(BackupStep step) {
@@ -141,7 +133,7 @@ final class BackupSession {
             return false;
         }
         whyEnded = reason;
-        watching.cancel(false);
+        endWatch.run();
         var unused = cut.release();
         steps.values().forEach(step -> step.completeExceptionally(new TryAgainException(reason)));
         worker.execute(() -> {

@@ -10,16 +10,14 @@ import io.highwater.broker.metrics.Metrics;
 import io.highwater.controlplane.MetadataIdentity;
 import io.highwater.controlplane.access.AccessRule;
 import io.highwater.scheduling.Clock;
-import io.highwater.scheduling.Threads;
+import io.highwater.scheduling.ThreadPool;
+import io.highwater.scheduling.Timers;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
@@ -51,13 +49,12 @@ public final class Backups {
     private final @Nullable BackupStore store;
 
     /** One thread for each, because either may wait: the first for a disk, the second for the store. */
-    private final ScheduledThreadPoolExecutor watch = Threads.timer("highwater-backup-watch");
+    private final Timers watch;
 
-    private final ScheduledThreadPoolExecutor ages = Threads.timer("highwater-backup-age");
+    private final Timers ages;
 
     /** It is never interrupted, because it reads logs. A session that hangs on a disk holds up the next. */
-    private final ThreadPoolExecutor worker = new ThreadPoolExecutor(
-            0, 1, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Threads.named("highwater-backup"));
+    private final ThreadPool worker = ThreadPool.single("highwater-backup", ThreadPool.LIMITED_BY_CALLER);
 
     /** The latest, which may have ended. Guarded by this. */
     private @Nullable BackupSession session;
@@ -73,6 +70,8 @@ public final class Backups {
     /** Throws a {@link ConfigException} if a setting of the store is wrong. */
     public Backups(BackupServices services) {
         this.services = services;
+        this.watch = new Timers("highwater-backup-watch", Clock.SYSTEM);
+        this.ages = new Timers("highwater-backup-age", Clock.SYSTEM);
         this.store = BackupStore.open(
                 services.config().current(),
                 ObjectWriter.UPLOADS + 1,
@@ -183,10 +182,8 @@ public final class Backups {
     }
 
     /** Only the metadata tell which backups are this cluster's, so this begins when the broker has them. */
-    private synchronized void watchAge() {
-        if (!worker.isShutdown()) {
-            var unused = ages.scheduleWithFixedDelay(this::findNewest, 0, LOOK_AT_STORE_MINUTES, TimeUnit.MINUTES);
-        }
+    private void watchAge() {
+        ages.every(0, TimeUnit.MINUTES.toMillis(LOOK_AT_STORE_MINUTES), this::findNewest);
     }
 
     private double ageSeconds() {

@@ -4,7 +4,6 @@ import io.highwater.broker.api.RequestRouter;
 import io.highwater.broker.api.configs.DynamicConfigListener;
 import io.highwater.broker.api.groups.StateTopics;
 import io.highwater.broker.api.groups.StopNotice;
-import io.highwater.broker.api.records.BatchWorkers;
 import io.highwater.broker.api.telemetry.store.TelemetryService;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.coordinator.Coordinators;
@@ -23,6 +22,7 @@ import io.highwater.controlplane.ImageListener;
 import io.highwater.coordination.group.GroupCoordination;
 import io.highwater.coordination.txn.TransactionCoordination;
 import io.highwater.scheduling.Clock;
+import io.highwater.scheduling.ThreadPool;
 import io.highwater.storage.dir.LogDirectory;
 import io.vertx.core.Future;
 import java.io.IOException;
@@ -62,8 +62,10 @@ final class BrokerAssembly {
                 .add(new BrokerStateMetrics(
                         () -> controlPlane.lifecycle().state().code(), replicas.health()::answer));
 
-        BatchWorkers batchWorkers = new BatchWorkers();
-        steps.done("batch workers", batchWorkers::close);
+        // Each connection has at most one request here.
+        ThreadPool batchWorkers = new ThreadPool(
+                "highwater-batches", Runtime.getRuntime().availableProcessors(), ThreadPool.LIMITED_BY_CALLER);
+        steps.done("batch workers", batchWorkers::shutdown);
         limits = new LimitAssembly(
                 node,
                 new StateCensus(atStart.nodeId(), controlPlane::image, partitions, groups, transactions),

@@ -6,6 +6,7 @@ import io.highwater.broker.config.InvalidSettingException;
 import io.highwater.broker.config.ListenerChanges;
 import io.highwater.broker.config.ListenerEndpoint;
 import io.highwater.controlplane.access.PluginThreads;
+import io.highwater.scheduling.ThreadPool;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,7 +34,7 @@ final class BrokerListeners {
     private final RequestRouter router;
     private final Waits waits;
     private final Consumer<Map<ListenerEndpoint, BrokerConfig>> onChanged;
-    private final Executor thread = PluginThreads.pool("listeners", 1);
+    private final Executor thread = ThreadPool.single("highwater-listeners", PluginThreads.MAX_WAITING);
 
     /** By name. Changed with the lock of this object. */
     private final Map<String, OpenListener> open = new ConcurrentHashMap<>();

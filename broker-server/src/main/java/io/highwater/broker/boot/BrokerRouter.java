@@ -22,7 +22,6 @@ import io.highwater.broker.api.groups.StateTopicWait;
 import io.highwater.broker.api.groups.StateTopics;
 import io.highwater.broker.api.groups.StopNotice;
 import io.highwater.broker.api.groups.StreamsGroupApis;
-import io.highwater.broker.api.records.BatchWorkers;
 import io.highwater.broker.api.records.OffsetAnswerWatch;
 import io.highwater.broker.api.records.RecordsApis;
 import io.highwater.broker.api.telemetry.TelemetryApis;
@@ -43,6 +42,7 @@ import io.highwater.scheduling.Clock;
 import io.highwater.wire.api.ListenerRole;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -79,9 +79,12 @@ final class BrokerRouter {
         return unconfirmed;
     }
 
-    /** @param progress asks other brokers how much of the metadata they have applied */
+    /**
+     * @param batchWorkers for checks and appends that would take too long on an event loop
+     * @param progress asks other brokers how much of the metadata they have applied
+     */
     RequestRouter build(
-            BatchWorkers batchWorkers,
+            Executor batchWorkers,
             PeerRequests progress,
             TelemetryService telemetry,
             OperationsAssembly operations,
@@ -131,7 +134,7 @@ final class BrokerRouter {
         return routes.build(node.versions());
     }
 
-    private void addRecords(RequestRouter.Builder routes, BatchWorkers batchWorkers) {
+    private void addRecords(RequestRouter.Builder routes, Executor batchWorkers) {
         RecordsApis.addTo(
                 routes,
                 replicas.partitions(),

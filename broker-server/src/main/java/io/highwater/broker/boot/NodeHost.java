@@ -4,6 +4,7 @@ import io.highwater.broker.api.RequestInterceptor;
 import io.highwater.broker.partition.PartitionEvents;
 import io.highwater.controlplane.PeerAddresses;
 import io.highwater.controlplane.access.Authorizer;
+import io.highwater.scheduling.Clock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +35,10 @@ public record NodeHost(
     /** For a node that runs only for a moment, before the real one. */
     static NodeHost passing(RequestInterceptor requests) {
         return new NodeHost(requests, true, null, null);
+    }
+
+    Clock clock() {
+        return test == null ? Clock.SYSTEM : test.clock();
     }
 
     PeerAddresses peerAddresses() {

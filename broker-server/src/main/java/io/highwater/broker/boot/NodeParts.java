@@ -13,6 +13,8 @@ import io.highwater.controlplane.ControlPlane;
 import io.highwater.controlplane.NodeIdentity;
 import io.highwater.controlplane.access.PluginThreads;
 import io.highwater.controlplane.monitoring.TelemetryExporters;
+import io.highwater.scheduling.Clock;
+import io.highwater.scheduling.ThreadPool;
 import io.highwater.wire.api.ListenerRole;
 import io.vertx.core.Vertx;
 import java.util.Objects;
@@ -34,9 +36,18 @@ record NodeParts(
         Supplier<BrokerVersions> versions,
         NodeHost host) {
 
+    Clock clock() {
+        return host.clock();
+    }
+
     /** For the handlers of settings on one kind of listener. */
     ConfigsServices configs(ListenerRole role) {
-        return new ConfigsServices(live, controlPlane, network.longWork(), PluginThreads.pool("settings", 2), role);
+        return new ConfigsServices(
+                live,
+                controlPlane,
+                network.longWork(),
+                new ThreadPool("highwater-settings", 2, PluginThreads.MAX_WAITING),
+                role);
     }
 
     /** Adds the host's interceptor to a router, and after it those of {@code inner} that are not null. */

@@ -80,7 +80,7 @@ final class ReplicaAssembly {
         readReplicas = ReadReplicas.of(
                 atStart.getString("replica.selector.class"), atStart.nodeId(), atStart.raw(), controlPlane::image);
         steps.done("the replica selector", readReplicas::close);
-        disk = new DiskWorkers(atStart.getInt("background.threads"), HeapBound.DELETED_FILES.bytes());
+        disk = new DiskWorkers(atStart.getInt("background.threads"), HeapBound.DELETED_FILES.bytes(), node.clock());
         steps.done("disk workers", disk::close);
         config.onChange(now -> disk.resize(now.getInt("background.threads")));
         deadlines = new DeadlineWheel();
@@ -295,7 +295,7 @@ final class ReplicaAssembly {
         partitions.loaded().onSuccess(loaded -> remote.start());
         steps.done("calls to the remote store", remote::stop);
 
-        LogCleaner cleaner = new LogCleaner(config, partitions);
+        LogCleaner cleaner = new LogCleaner(config, partitions, node.clock());
         partitions.loaded().onSuccess(loaded -> cleaner.start());
         steps.done("the log cleaner", cleaner::close);
         node.metrics().add(new CleanerMetrics(cleaner::sample));

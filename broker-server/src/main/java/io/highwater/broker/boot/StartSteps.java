@@ -161,7 +161,7 @@ final class StartSteps {
 
     /** Runs work on a thread of its own, which does not keep the JVM alive. */
     static void runAside(Runnable work) {
-        Threads.create("highwater-stop", work).start();
+        Threads.start("highwater-stop", work);
     }
 
     private static long millisSince(long nanos) {

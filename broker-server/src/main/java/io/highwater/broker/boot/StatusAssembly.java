@@ -99,7 +99,7 @@ final class StatusAssembly {
         steps.done("the answer thread", thread::close);
         steps.done("the log of conditions", conditionLog::close);
         // That a node waits while it starts or stops is no news.
-        var unused = thread.every(
+        thread.every(
                 ConditionLog.PERIOD_MS,
                 () -> conditionLog.look(conditions.current().stream()
                         .filter(each -> readiness.isRunning() || !each.has(Condition.Severity.WAITING))
@@ -275,9 +275,9 @@ final class StatusAssembly {
                         health,
                         task -> workers.run(task::run)),
                 new LogOutlines(partitions, node.live()::current, task -> workers.run(task::run)));
-        var unused = thread.every(LintWatch.PERIOD_MS, lint::look);
+        thread.every(LintWatch.PERIOD_MS, lint::look);
         node.metrics().add(new RebalanceSeries(groups));
-        var unusedToo = thread.every(READERS_PERIOD_MS, readers::expire);
+        thread.every(READERS_PERIOD_MS, readers::expire);
     }
 
     /** Begins to record the last hour, if HTTP can show it. The result needs the changes of the metadata. */

@@ -4,6 +4,7 @@ import io.highwater.broker.api.RequestInterceptor;
 import io.highwater.broker.partition.PartitionEvents;
 import io.highwater.controlplane.PeerAddresses;
 import io.highwater.controlplane.access.Authorizer;
+import io.highwater.scheduling.Clock;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param events wraps the receiver of partition events
  * @param producerIdOffset added to each producer id that the node assigns
  * @param checksEveryRead whether fetches check also new records for damage, and at any rate
+ * @param clock the time of the node and of its timers, except for those of Kafka's libraries
  */
 public record TestHooks(
         @Nullable RequestInterceptor requests,
@@ -24,7 +26,8 @@ public record TestHooks(
         Authorizer authorizer,
         UnaryOperator<PartitionEvents> events,
         long producerIdOffset,
-        BooleanSupplier checksEveryRead) {
+        BooleanSupplier checksEveryRead,
+        Clock clock) {
     /** Changes nothing. */
     public static final TestHooks NONE =
             new TestHooks(null, PeerAddresses.NONE, Authorizer.ALLOWS_EVERYTHING, UnaryOperator.identity(), 0);
@@ -36,6 +39,6 @@ public record TestHooks(
             Authorizer authorizer,
             UnaryOperator<PartitionEvents> events,
             long producerIdOffset) {
-        this(requests, peerAddresses, authorizer, events, producerIdOffset, () -> false);
+        this(requests, peerAddresses, authorizer, events, producerIdOffset, () -> false, Clock.SYSTEM);
     }
 }

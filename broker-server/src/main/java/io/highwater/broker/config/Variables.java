@@ -32,7 +32,8 @@ public final class Variables {
     private static final Pattern WORD = Pattern.compile("[\\p{L}\\p{N}]+");
 
     /** Limits the threads that providers can keep for ever. Idle ones end. */
-    private static final ExecutorService THREADS = PluginThreads.pool("config-providers", PluginThreads.MAX_THREADS);
+    private static final ExecutorService THREADS =
+            PluginThreads.pool("config-providers").shared();
 
     private final Map<String, String> file;
     private final long maxWaitMs;

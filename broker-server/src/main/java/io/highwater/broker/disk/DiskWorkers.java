@@ -1,7 +1,9 @@
 package io.highwater.broker.disk;
 
+import io.highwater.scheduling.Clock;
 import io.highwater.scheduling.FatalErrors;
-import io.highwater.scheduling.Threads;
+import io.highwater.scheduling.ThreadPool;
+import io.highwater.scheduling.Timers;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.EnumSet;
@@ -10,14 +12,8 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -45,23 +41,15 @@ public class DiskWorkers implements AutoCloseable {
     /** A disk that hangs holds the threads of several lanes, and their waits must not add up. */
     private static final long AFTER_HUNG_WORK_SECONDS = 5;
 
-    private static final long IDLE_SECONDS = 10;
-
-    private final ScheduledThreadPoolExecutor executor;
+    private final Timers executor;
 
     /** Made at their first use. Changed under the lock of this map, like {@link #closedLanes}. */
-    private final Map<LaneOfDirectory, ThreadPoolExecutor> lanes = new ConcurrentHashMap<>();
+    private final Map<LaneOfDirectory, ThreadPool> lanes = new ConcurrentHashMap<>();
 
     private final Set<Lane> closedLanes = EnumSet.noneOf(Lane.class);
 
     /** Has no queue. The {@link SyncQueue} of each log directory limits its threads. */
-    private final ThreadPoolExecutor syncers = new ThreadPoolExecutor(
-            0,
-            Integer.MAX_VALUE,
-            IDLE_SECONDS,
-            TimeUnit.SECONDS,
-            new SynchronousQueue<>(),
-            Threads.numbered("highwater-sync"));
+    private final ThreadPool syncers = new ThreadPool("highwater-sync", ThreadPool.LIMITED_BY_CALLER, 0);
 
     private final AtomicLong filesToDelete = new AtomicLong();
     private final long maxFilesToDelete;
@@ -80,11 +68,10 @@ public class DiskWorkers implements AutoCloseable {
         /** The tasks of logs, such as flushes, truncations and retention. */
         LOG("highwater-log");
 
-        @SuppressWarnings("ImmutableEnumChecker") // it only counts its threads
-        private final ThreadFactory threads;
+        private final String threadName;
 
         Lane(String threadName) {
-            threads = Threads.numbered(threadName);
+            this.threadName = threadName;
         }
     }
 
@@ -92,15 +79,13 @@ public class DiskWorkers implements AutoCloseable {
 
     /** Starts {@code threads} workers, and up to as many for each lane of each log directory when they are needed. */
     public DiskWorkers(int threads) {
-        this(threads, Long.MAX_VALUE);
+        this(threads, Long.MAX_VALUE, Clock.SYSTEM);
     }
 
     /** @param deletionBytes the heap for files that wait in {@link #deleteAfter} */
-    public DiskWorkers(int threads, long deletionBytes) {
+    public DiskWorkers(int threads, long deletionBytes, Clock clock) {
         maxFilesToDelete = Math.min(MAX_FILES_TO_DELETE, deletionBytes / DELETED_FILE_BYTES);
-        executor = new ScheduledThreadPoolExecutor(threads, Threads.numbered("highwater-disk"));
-        executor.setRemoveOnCancelPolicy(true);
-        executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        executor = new Timers("highwater-disk", threads, clock);
     }
 
     /** Changes the number of workers. Surplus ones end when they are idle. */
@@ -108,7 +93,7 @@ public class DiskWorkers implements AutoCloseable {
         // A smaller size interrupts only idle threads, so no file is closed by it.
         synchronized (lanes) {
             executor.setCorePoolSize(threads);
-            lanes.values().forEach(lane -> lane.setCorePoolSize(threads));
+            lanes.values().forEach(lane -> lane.resize(threads));
         }
     }
 
@@ -130,13 +115,14 @@ public class DiskWorkers implements AutoCloseable {
     /** As {@link #submit(Callable)}, for work that may wait for the disk of one log directory. */
     public <T> Future<T> submit(Lane lane, DirectoryDisk disk, Callable<T> work) {
         LaneOfDirectory key = new LaneOfDirectory(lane, disk);
-        ThreadPoolExecutor threads = lanes.get(key);
+        ThreadPool threads = lanes.get(key);
         if (threads == null) {
             synchronized (lanes) {
                 if (closedLanes.contains(lane)) {
                     return Future.failedFuture(new RejectedExecutionException("the disk workers are closed"));
                 }
-                threads = lanes.computeIfAbsent(key, absent -> newLane(lane));
+                threads = lanes.computeIfAbsent(
+                        key, absent -> new ThreadPool(lane.threadName, executor.getCorePoolSize(), MAX_WAITING));
             }
         }
         return submitTo(threads, work);
@@ -160,19 +146,6 @@ public class DiskWorkers implements AutoCloseable {
     /** Runs a read on the readers of a log directory. */
     public final Future<?> read(DirectoryDisk disk, Runnable work) {
         return submit(Lane.READ, disk, Executors.callable(work));
-    }
-
-    /** Its queue is never full, so it has no more threads than its core size. */
-    private ThreadPoolExecutor newLane(Lane lane) {
-        ThreadPoolExecutor threads = new ThreadPoolExecutor(
-                executor.getCorePoolSize(),
-                Integer.MAX_VALUE,
-                IDLE_SECONDS,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(),
-                lane.threads);
-        threads.allowCoreThreadTimeOut(true);
-        return threads;
     }
 
     /** As {@link #run}, but at once. Only for a {@link SyncQueue}. */
@@ -220,13 +193,7 @@ public class DiskWorkers implements AutoCloseable {
      * @return cancels the work if it has not started
      */
     public Runnable after(long delayMs, String name, Task work) {
-        try {
-            ScheduledFuture<?> scheduled =
-                    executor.schedule(() -> runLogging(name, work), delayMs, TimeUnit.MILLISECONDS);
-            return () -> scheduled.cancel(false);
-        } catch (RejectedExecutionException closed) {
-            return () -> {};
-        }
+        return executor.after(delayMs, () -> runLogging(name, work));
     }
 
     /**
@@ -249,9 +216,7 @@ public class DiskWorkers implements AutoCloseable {
      * @return stops the repetition
      */
     public Runnable every(long firstMs, long intervalMs, String name, Task work) {
-        ScheduledFuture<?> scheduled = executor.scheduleWithFixedDelay(
-                () -> runLogging(name, work), firstMs, intervalMs, TimeUnit.MILLISECONDS);
-        return () -> scheduled.cancel(false);
+        return executor.every(firstMs, intervalMs, () -> runLogging(name, work));
     }
 
     /** The number of waiting tasks, including scheduled ones. */
@@ -286,16 +251,10 @@ public class DiskWorkers implements AutoCloseable {
     }
 
     private void stop(ThreadPoolExecutor executor) {
-        executor.shutdown();
-        try {
-            if (!executor.awaitTermination(closeWaitSeconds, TimeUnit.SECONDS)) {
-                LOG.warn("Disk work has not finished within {} s and is interrupted", closeWaitSeconds);
-                closeWaitSeconds = AFTER_HUNG_WORK_SECONDS;
-                executor.shutdownNow();
-            }
-        } catch (InterruptedException e) {
+        if (!ThreadPool.stop(executor, closeWaitSeconds)) {
+            LOG.warn("Disk work has not finished within {} s and is interrupted", closeWaitSeconds);
+            closeWaitSeconds = AFTER_HUNG_WORK_SECONDS;
             executor.shutdownNow();
-            Thread.currentThread().interrupt();
         }
     }
 

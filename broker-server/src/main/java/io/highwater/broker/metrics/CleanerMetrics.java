@@ -22,18 +22,12 @@ public final class CleanerMetrics implements SeriesSource {
      *
      * @param largestDirtyRatio largest dirty part of a log, 0 to 1
      * @param idleMs since a thread last looked for a log to compact
-     * @param deadThreads threads that have ended without being told to
      * @param ioBytes read and written so far
      * @param passes the last one of each thread
      * @param directories all log directories
      */
     public record Sample(
-            double largestDirtyRatio,
-            long idleMs,
-            int deadThreads,
-            long ioBytes,
-            List<Pass> passes,
-            List<Directory> directories) {}
+            double largestDirtyRatio, long idleMs, long ioBytes, List<Pass> passes, List<Directory> directories) {}
 
     /**
      * A log was compacted once.
@@ -56,8 +50,8 @@ public final class CleanerMetrics implements SeriesSource {
     public void writeTo(SeriesWriter out) {
         Sample now = cleaner.get();
         List<Pass> passes = now.passes;
-        out.gauge(CLEANER + "deadthreadcount", "Cleaner threads that have ended because of a fault")
-                .sample((long) now.deadThreads);
+        out.gauge(CLEANER + "deadthreadcount", "Always 0: the cleaner goes on after any fault")
+                .sample(0L);
         out.gauge(CLEANER + "cleaner_recopy_percent", "Part of the bytes that the last compactions kept, in percent")
                 .sample(PERCENT
                         * passes.stream().mapToLong(Pass::writtenBytes).sum()

@@ -6,7 +6,7 @@ import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.replication.recovery.OpeningRules;
 import io.highwater.scheduling.Clock;
-import io.highwater.scheduling.Threads;
+import io.highwater.scheduling.ThreadPool;
 import io.highwater.storage.dir.DirectoryRefusedException;
 import io.highwater.storage.dir.PartitionDirectory;
 import io.highwater.storage.dir.PartitionDirectory.Kind;
@@ -25,7 +25,6 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
@@ -84,7 +83,7 @@ final class LogLoading {
                 Checkpoints checkpoints = found.getKey().checkpoints().read();
                 findLost(found.getKey(), checkpoints, present);
                 ExecutorService pool =
-                        Executors.newFixedThreadPool(threadsPerDirectory, Threads.named("highwater-recovery"));
+                        new ThreadPool("highwater-recovery", threadsPerDirectory, ThreadPool.LIMITED_BY_CALLER);
                 pools.add(pool);
                 begin(found.getKey(), found.getValue(), checkpoints, pool, pending);
             }

@@ -15,7 +15,7 @@ import io.highwater.controlplane.ImageChange;
 import io.highwater.controlplane.ImageListener;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.replication.WriteWaits;
-import io.highwater.scheduling.Threads;
+import io.highwater.scheduling.ThreadPool;
 import io.highwater.storage.dir.CleanShutdown;
 import io.highwater.storage.dir.LogDirectory;
 import io.highwater.storage.segment.OpenSegmentLimit;
@@ -34,7 +34,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -96,7 +95,7 @@ public final class Partitions implements ImageListener, AutoCloseable {
                 services,
                 recovery,
                 onAllDirectoriesFailed,
-                Executors.newSingleThreadExecutor(Threads.named("highwater-partitions")));
+                ThreadPool.single("highwater-partitions", ThreadPool.LIMITED_BY_CALLER));
     }
 
     /** @param applier applies images, one task at a time; shut down by {@link #close} */

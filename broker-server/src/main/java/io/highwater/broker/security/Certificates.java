@@ -5,7 +5,7 @@ import io.highwater.broker.config.LiveConfig;
 import io.highwater.broker.inspection.CertificateValidity;
 import io.highwater.broker.inspection.RefusedRenewal;
 import io.highwater.scheduling.Clock;
-import io.highwater.scheduling.Threads;
+import io.highwater.scheduling.Timers;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -41,7 +40,7 @@ public final class Certificates implements AutoCloseable {
     private final List<Watched> all = new CopyOnWriteArrayList<>();
     private final List<WatchedFiles> files = new CopyOnWriteArrayList<>();
     private final List<Follower> followers = new CopyOnWriteArrayList<>();
-    private final ScheduledThreadPoolExecutor thread;
+    private final Timers thread;
     private final Clock clock;
     private final AtomicBoolean isLooking = new AtomicBoolean();
     private volatile BrokerConfig config;
@@ -130,7 +129,7 @@ public final class Certificates implements AutoCloseable {
     public Certificates(BrokerConfig config, Clock clock) {
         this.clock = clock;
         this.config = config;
-        this.thread = Threads.timer("highwater-certificates");
+        this.thread = new Timers("highwater-certificates", clock);
     }
 
     /** Keeps these up to date from now on. */
@@ -231,19 +230,8 @@ public final class Certificates implements AutoCloseable {
 
     private void lookFromNowOn() {
         if (!isLooking.getAndSet(true)) {
-            lookLater();
+            thread.every(LOOK_EVERY_MS, LOOK_EVERY_MS, this::look);
         }
-    }
-
-    private void lookLater() {
-        var unused = clock.schedule(
-                thread,
-                () -> {
-                    look();
-                    lookLater();
-                },
-                LOOK_EVERY_MS,
-                TimeUnit.MILLISECONDS);
     }
 
     /** The current settings of a listener, see {@link ListenerConfigs}. */
@@ -271,7 +259,7 @@ public final class Certificates implements AutoCloseable {
     /** Calls this once a day with the current settings, if there are certificates by now. */
     public void everyDay(Consumer<BrokerConfig> task) {
         if (!all.isEmpty() || !files.isEmpty()) {
-            var unused = thread.scheduleWithFixedDelay(() -> task.accept(current()), 1, 1, TimeUnit.DAYS);
+            thread.every(TimeUnit.DAYS.toMillis(1), TimeUnit.DAYS.toMillis(1), () -> task.accept(current()));
         }
     }
 

@@ -79,6 +79,7 @@ public final class HttpLogins implements AutoCloseable {
 
     /** Users who have logged in lately, by {@link #key}. */
     private final Cache<String, KafkaPrincipal> remembered = Caffeine.newBuilder()
+            .executor(Runnable::run)
             .maximumSize(MOST_REMEMBERED)
             .expireAfterWrite(REMEMBERED_FOR)
             .build();

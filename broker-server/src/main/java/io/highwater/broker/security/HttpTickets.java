@@ -36,6 +36,7 @@ public final class HttpTickets {
 
     private static <K, V> Cache<K, V> cache(Clock clock, Duration lifetime) {
         return Caffeine.newBuilder()
+                .executor(Runnable::run)
                 .maximumSize(MAX_TICKETS)
                 .expireAfterWrite(lifetime)
                 .ticker(() -> TimeUnit.MILLISECONDS.toNanos(clock.monotonicMs()))

@@ -3,12 +3,12 @@ package io.highwater.broker.security;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.ListenerEndpoint;
 import io.highwater.controlplane.access.PluginThreads;
+import io.highwater.scheduling.ThreadPool;
 import io.netty.handler.ssl.SslHandler;
 import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
@@ -31,6 +31,10 @@ import org.slf4j.LoggerFactory;
  * plugin has to run on {@link #logins}.
  */
 public final class ListenerSecurity implements AutoCloseable {
+    /** At most one task for each connection that has ended. */
+    private static final ThreadPool LATE_CLOSES = ThreadPool.single(
+                    "highwater-login-closes", ThreadPool.LIMITED_BY_CALLER)
+            .shared();
 
     private static final Logger LOG = LoggerFactory.getLogger(ListenerSecurity.class);
 
@@ -122,7 +126,7 @@ public final class ListenerSecurity implements AutoCloseable {
     }
 
     private ExecutorService threads(String purpose, int count) {
-        return PluginThreads.pool(purpose + "-" + listener, count);
+        return new ThreadPool("highwater-" + purpose + "-" + listener, count, PluginThreads.MAX_WAITING);
     }
 
     /** Keeps the certificate of this listener up to date. */
@@ -172,13 +176,13 @@ public final class ListenerSecurity implements AutoCloseable {
         return logins;
     }
 
-    /** Closes the plugin of a connection on a login thread. If they take no more tasks, the JVM's common pool does. */
+    /** Closes the plugin of a connection on a login thread. If they take no more tasks, {@link #LATE_CLOSES} does. */
     public void closeLater(AutoCloseable plugin) {
         Runnable close = () -> Utils.closeQuietly(plugin, "a login plugin of " + listener);
         try {
             logins.execute(close);
         } catch (RejectedExecutionException e) {
-            ForkJoinPool.commonPool().execute(close);
+            LATE_CLOSES.execute(close);
         }
     }
 

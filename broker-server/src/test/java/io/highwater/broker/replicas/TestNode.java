@@ -31,7 +31,7 @@ import io.highwater.replication.InSyncReplicasProposal;
 import io.highwater.replication.Membership;
 import io.highwater.replication.recovery.LogExtent;
 import io.highwater.scheduling.Clock;
-import io.highwater.scheduling.Threads;
+import io.highwater.scheduling.ThreadPool;
 import io.highwater.storage.dir.LogDirectory;
 import io.highwater.storage.producer.OpenTransaction;
 import io.highwater.storage.validation.BatchValidator;
@@ -54,7 +54,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
@@ -139,7 +138,7 @@ public final class TestNode implements AutoCloseable, ControllerRequests, Partit
                 topics,
                 settings,
                 remote,
-                Executors.newSingleThreadExecutor(Threads.named("highwater-partitions")),
+                ThreadPool.single("highwater-partitions", ThreadPool.LIMITED_BY_CALLER),
                 () -> {},
                 paths);
         beginLoading();

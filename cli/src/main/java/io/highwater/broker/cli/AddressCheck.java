@@ -9,7 +9,7 @@ import io.highwater.console.why.Advertised.Address;
 import io.highwater.console.why.WhyReport;
 import io.highwater.controlplane.Hosts;
 import io.highwater.coordination.history.Phrases;
-import io.highwater.scheduling.Threads;
+import io.highwater.scheduling.ThreadPool;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
@@ -20,7 +20,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -99,7 +98,7 @@ final class AddressCheck {
 
     private static List<Failed> failed(
             List<Address> addresses, String clusterId, Function<Address, @Nullable Map<String, ?>> client) {
-        ExecutorService threads = Executors.newFixedThreadPool(THREADS, Threads.numbered("highwater-address-check"));
+        ExecutorService threads = new ThreadPool("highwater-address-check", THREADS, ThreadPool.LIMITED_BY_CALLER);
         try {
             List<CompletableFuture<@Nullable Fault>> trials = new ArrayList<>();
             for (Address each : addresses.subList(0, Math.min(MAX_ADDRESSES, addresses.size()))) {

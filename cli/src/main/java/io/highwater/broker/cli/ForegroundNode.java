@@ -33,8 +33,7 @@ final class ForegroundNode {
     /** Comes before anything can log. A node logs to standard output. */
     static void prepareProcess() {
         Thread.setDefaultUncaughtExceptionHandler(FatalErrors::onUncaught);
-        Threads.create("highwater-class-loader", ForegroundNode::initializeSlowClasses)
-                .start();
+        Threads.start("highwater-class-loader", ForegroundNode::initializeSlowClasses);
     }
 
     /** Runs beside the main thread, which reads the configuration and opens directories meanwhile. */

@@ -6,7 +6,6 @@ import io.highwater.console.view.ClusterView;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /** The streams of all open pages. Any thread. */
@@ -42,10 +41,10 @@ public final class LiveStreams {
                 new EventStream(request.response(), client, thread),
                 () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
         open.put(stream, address);
-        Future<?> ticking = thread.every(stream.periodMs(), stream::tick);
+        Runnable endTicks = thread.every(stream.periodMs(), stream::tick);
         client.whenGone(() -> {
             open.remove(stream);
-            ticking.cancel(false);
+            endTicks.run();
             stream.close();
         });
         thread.execute(stream::tick);

@@ -7,19 +7,16 @@ import io.highwater.console.schema.RecordDecoder;
 import io.highwater.console.schema.SchemaRegistry;
 import io.highwater.controlplane.TopicView;
 import io.highwater.scheduling.Clock;
-import io.highwater.scheduling.Threads;
+import io.highwater.scheduling.ThreadPool;
 import io.highwater.storage.validation.RecordPreview;
 import io.highwater.storage.validation.RecordPreviews.Limits;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
@@ -56,8 +53,7 @@ public final class RecordSearches implements AutoCloseable {
     /** Only one request waits for schemas, because it keeps one of the few places of its route. */
     private final Semaphore schemaWait = new Semaphore(1);
 
-    private final ExecutorService thread = new ThreadPoolExecutor(
-            1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(MAX_WAITING), Threads.named("highwater-searches"));
+    private final ThreadPool thread = ThreadPool.single("highwater-searches", MAX_WAITING);
 
     /** Used by that thread. */
     private final LeaderReads.Sender sender;

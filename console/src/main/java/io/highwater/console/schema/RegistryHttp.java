@@ -3,15 +3,12 @@ package io.highwater.console.schema;
 import io.highwater.controlplane.pem.PemEngineFactory;
 import io.highwater.coordination.history.Phrases;
 import io.highwater.scheduling.Clock;
-import io.highwater.scheduling.Threads;
+import io.highwater.scheduling.Timers;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.URI;
-import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLSocketFactory;
@@ -33,7 +30,7 @@ final class RegistryHttp implements AutoCloseable {
 
     private final RegistrySettings settings;
     private final Clock clock;
-    private final ScheduledThreadPoolExecutor timer = Threads.timer("highwater-schema-timer");
+    private final Timers timer;
     private final AtomicInteger silentCalls = new AtomicInteger();
     private volatile String lastFailure = "";
     private volatile long lastFailureMs;
@@ -48,6 +45,7 @@ final class RegistryHttp implements AutoCloseable {
     RegistryHttp(RegistrySettings settings, Clock clock) {
         this.settings = settings;
         this.clock = clock;
+        this.timer = new Timers("highwater-schema-timer", clock);
         sockets = settings.ssl.isEmpty() ? null : readCertificates();
         socketsMs = clock.monotonicMs();
     }
@@ -98,10 +96,10 @@ final class RegistryHttp implements AutoCloseable {
         connection.setReadTimeout(settings.readTimeoutMs);
         // The timeout of a read does not end headers that come byte by byte.
         long limitMs = (long) settings.connectTimeoutMs + settings.readTimeoutMs;
-        Future<?> alarm = timer.schedule(connection::disconnect, limitMs, TimeUnit.MILLISECONDS);
+        Runnable cancelAlarm = timer.after(limitMs, connection::disconnect);
         try {
             int status = connection.getResponseCode();
-            alarm.cancel(false);
+            cancelAlarm.run();
             if (status == HttpURLConnection.HTTP_NOT_FOUND) {
                 return null;
             } else if (status != HttpURLConnection.HTTP_OK) {
@@ -109,7 +107,7 @@ final class RegistryHttp implements AutoCloseable {
             }
             return read(connection.getInputStream());
         } finally {
-            alarm.cancel(false);
+            cancelAlarm.run();
             connection.disconnect();
         }
     }

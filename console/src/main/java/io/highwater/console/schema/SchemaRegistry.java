@@ -2,16 +2,13 @@ package io.highwater.console.schema;
 
 import io.highwater.coordination.history.Phrases;
 import io.highwater.scheduling.Clock;
-import io.highwater.scheduling.Threads;
+import io.highwater.scheduling.ThreadPool;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,13 +37,7 @@ public final class SchemaRegistry implements AutoCloseable {
 
     private final RegistryHttp http;
     private final Clock clock;
-    private final ThreadPoolExecutor threads = new ThreadPoolExecutor(
-            THREADS,
-            THREADS,
-            1,
-            TimeUnit.MINUTES,
-            new ArrayBlockingQueue<>(MAX_QUEUED),
-            Threads.numbered("highwater-schemas"));
+    private final ThreadPool threads = new ThreadPool("highwater-schemas", THREADS, MAX_QUEUED);
 
     /** By {@link SchemaId} or the name of a subject, the oldest first. */
     private final Map<Object, CompletableFuture<Found>> lookups = new LinkedHashMap<>();
@@ -60,7 +51,6 @@ public final class SchemaRegistry implements AutoCloseable {
         this.http = new RegistryHttp(settings, clock);
         this.maxBytes = maxBytes;
         this.clock = clock;
-        threads.allowCoreThreadTimeOut(true);
     }
 
     /**

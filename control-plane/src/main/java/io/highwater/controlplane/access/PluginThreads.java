@@ -1,14 +1,10 @@
 package io.highwater.controlplane.access;
 
+import io.highwater.scheduling.ThreadPool;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
-import org.apache.kafka.common.utils.internals.KafkaThread;
 
 /**
  * The threads that call one plugin, which may wait, for example for a policy server. Each listener has a pool for
@@ -24,8 +20,6 @@ public final class PluginThreads {
     /** Tasks in the queue of one pool. More are refused with a {@link RejectedExecutionException}. */
     public static final int MAX_WAITING = 10_000;
 
-    private static final long IDLE_SECONDS = 10;
-
     private final String plugin;
     private final Map<String, Executor> ofClients = new ConcurrentHashMap<>();
     private final Map<String, Executor> ofNodes = new ConcurrentHashMap<>();
@@ -39,26 +33,12 @@ public final class PluginThreads {
     public Executor of(ClientRequest request) {
         String listener = request.caller().listenerName();
         return request.isBetweenNodes()
-                ? ofNodes.computeIfAbsent(listener, name -> pool(plugin + "-nodes-" + name, MAX_THREADS))
-                : ofClients.computeIfAbsent(listener, name -> pool(plugin + "-" + name, MAX_THREADS));
+                ? ofNodes.computeIfAbsent(listener, name -> pool(plugin + "-nodes-" + name))
+                : ofClients.computeIfAbsent(listener, name -> pool(plugin + "-" + name));
     }
 
     /** A single pool with these limits. */
-    public static ExecutorService pool(String name, int maxThreads) {
-        ThreadPoolExecutor pool = new ThreadPoolExecutor(
-                maxThreads,
-                maxThreads,
-                IDLE_SECONDS,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(MAX_WAITING),
-                task -> KafkaThread.daemon("highwater-" + name, task));
-        pool.setRejectedExecutionHandler((task, full) -> {
-            throw new RejectedExecutionException(
-                    full.isShutdown()
-                            ? "the listener is closing"
-                            : MAX_WAITING + " tasks wait for the threads highwater-" + name);
-        });
-        pool.allowCoreThreadTimeOut(true);
-        return pool;
+    public static ThreadPool pool(String name) {
+        return new ThreadPool("highwater-" + name, MAX_THREADS, MAX_WAITING);
     }
 }

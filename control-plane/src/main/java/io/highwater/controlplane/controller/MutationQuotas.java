@@ -65,6 +65,7 @@ final class MutationQuotas {
     private synchronized RateBucket bucket(QuotaLimit limit) {
         if (buckets == null) {
             buckets = Caffeine.newBuilder()
+                    .executor(Runnable::run)
                     .maximumWeight(MOST_CLIENTS)
                     .weigher((QuotaOwner owner, RateBucket bucket) -> owner.weight())
                     .expireAfterAccess(MAX_IDLE)

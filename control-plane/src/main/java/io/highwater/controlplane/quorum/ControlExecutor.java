@@ -1,13 +1,14 @@
 package io.highwater.controlplane.quorum;
 
+import io.highwater.scheduling.Clock;
+import io.highwater.scheduling.ThreadPool;
+import io.highwater.scheduling.Timers;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.errors.TimeoutException;
-import org.apache.kafka.common.utils.internals.KafkaThread;
 import org.apache.kafka.raft.ExpirationService;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,12 +22,10 @@ public final class ControlExecutor implements ExpirationService, AutoCloseable {
 
     private static final int STOP_TIMEOUT_S = 2;
 
-    private final ScheduledThreadPoolExecutor executor;
+    private final Timers executor;
 
     public ControlExecutor(int nodeId) {
-        executor = new ScheduledThreadPoolExecutor(
-                1, task -> KafkaThread.daemon("highwater-" + nodeId + "-control", task));
-        executor.setRemoveOnCancelPolicy(true);
+        executor = new Timers("highwater-" + nodeId + "-control", Clock.SYSTEM);
     }
 
     /** Runs the task soon, after all earlier ones. After {@link #close} it is ignored. */
@@ -36,26 +35,12 @@ public final class ControlExecutor implements ExpirationService, AutoCloseable {
 
     /** Runs the task after {@code delayMs}. After {@link #close} it is ignored. */
     public void after(long delayMs, Runnable task) {
-        var unused = timer(delayMs, task);
+        executor.after(delayMs, task);
     }
 
     /** As {@link #after}. The result cancels the task, so that the thread does not wake up for it. */
     Runnable timer(long delayMs, Runnable task) {
-        try {
-            ScheduledFuture<?> timer = executor.schedule(() -> guarded(task), delayMs, TimeUnit.MILLISECONDS);
-            return () -> timer.cancel(false);
-        } catch (RejectedExecutionException closed) {
-            LOG.trace("too late for a task", closed);
-            return () -> {};
-        }
-    }
-
-    private static void guarded(Runnable task) {
-        try {
-            task.run();
-        } catch (RuntimeException ours) {
-            LOG.error("a task of the control plane failed", ours);
-        }
+        return executor.after(delayMs, task);
     }
 
     @Override
@@ -98,12 +83,8 @@ public final class ControlExecutor implements ExpirationService, AutoCloseable {
     @Override
     public void close() {
         executor.shutdownNow();
-        try {
-            if (!executor.awaitTermination(STOP_TIMEOUT_S, TimeUnit.SECONDS)) {
-                LOG.warn("the control thread has not ended after {} s", STOP_TIMEOUT_S);
-            }
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
+        if (!ThreadPool.stop(executor, STOP_TIMEOUT_S)) {
+            LOG.warn("the control thread has not ended after {} s", STOP_TIMEOUT_S);
         }
     }
 }

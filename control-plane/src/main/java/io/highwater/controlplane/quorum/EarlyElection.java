@@ -1,6 +1,7 @@
 package io.highwater.controlplane.quorum;
 
 import io.highwater.controlplane.Hosts;
+import io.highwater.scheduling.Threads;
 import io.highwater.storage.system.SystemError;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -9,7 +10,6 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Node;
-import org.apache.kafka.common.utils.internals.KafkaThread;
 import org.apache.kafka.raft.LeaderAndEpoch;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -116,7 +116,7 @@ final class EarlyElection implements AutoCloseable {
             return;
         }
         probed = lost;
-        Thread thread = KafkaThread.daemon("highwater-" + nodeId + "-leader-probe", () -> probe(lost, peer));
+        Thread thread = Threads.create("highwater-" + nodeId + "-leader-probe", () -> probe(lost, peer));
         probe = thread;
         thread.start();
     }

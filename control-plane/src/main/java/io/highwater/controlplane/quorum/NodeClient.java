@@ -2,6 +2,7 @@ package io.highwater.controlplane.quorum;
 
 import io.highwater.controlplane.PeerAddresses;
 import io.highwater.controlplane.SteadyTime;
+import io.highwater.scheduling.Threads;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -23,7 +24,6 @@ import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.DisconnectException;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
-import org.apache.kafka.common.utils.internals.KafkaThread;
 import org.apache.kafka.server.fault.FaultHandler;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -84,7 +84,7 @@ public final class NodeClient implements AutoCloseable {
         this.refusing = refusing;
         this.newLink = newLink;
         this.fatal = fatal;
-        this.thread = KafkaThread.daemon(threadName, this::run);
+        this.thread = Threads.create(threadName, this::run);
     }
 
     /**

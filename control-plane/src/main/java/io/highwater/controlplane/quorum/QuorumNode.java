@@ -9,6 +9,7 @@ import io.highwater.controlplane.NodeSettings;
 import io.highwater.controlplane.QuorumState;
 import io.highwater.controlplane.SteadyTime;
 import io.highwater.controlplane.UnlistedControllers;
+import io.highwater.scheduling.Threads;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -41,7 +42,6 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.EndQuorumEpochRequest;
 import org.apache.kafka.common.requests.RequestHeader;
-import org.apache.kafka.common.utils.internals.KafkaThread;
 import org.apache.kafka.common.utils.internals.LogContext;
 import org.apache.kafka.metadata.MetadataRecordSerde;
 import org.apache.kafka.raft.Endpoints;
@@ -184,7 +184,7 @@ public final class QuorumNode {
                 settings.nodeId(),
                 voterId -> RaftClients.awaitsPreVote(client, voterId),
                 task -> executor.after(EarlyElection.TURN_MS, task));
-        this.thread = KafkaThread.daemon("highwater-" + settings.nodeId() + "-quorum-io", this::poll);
+        this.thread = Threads.create("highwater-" + settings.nodeId() + "-quorum-io", this::poll);
         initialize(directory, config, metrics);
         this.own = settings.quorumEndpoint()
                 .map(advertised -> new OwnController(

@@ -58,6 +58,7 @@ final class AclDecisions implements Authorizer {
 
     private static Cache<Question, Boolean> newCache() {
         return Caffeine.newBuilder()
+                .executor(Runnable::run)
                 .maximumWeight(MAX_REMEMBERED)
                 .weigher((Question question, Boolean allowed) ->
                         1 + (question.name == null ? 0 : question.name.length() / USUAL_NAME_LENGTH))

@@ -1,5 +1,6 @@
 package io.highwater.coordination.pattern;
 
+import io.highwater.scheduling.Threads;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
@@ -10,15 +11,13 @@ import java.util.function.Supplier;
  */
 public final class PatternThreads {
     /** A frame of the matcher has about half of these bytes. */
-    private static final long STACK_BYTES = 256L * PatternLimits.MAX_SIZE;
+    public static final long STACK_BYTES = 256L * PatternLimits.MAX_SIZE;
 
     private PatternThreads() {}
 
     /** A daemon that is not started yet. */
     public static Thread create(String name, Runnable task) {
-        Thread thread = new Thread(null, task, name, STACK_BYTES);
-        thread.setDaemon(true);
-        return thread;
+        return Threads.create(name, STACK_BYTES, task);
     }
 
     /** For a thread with the usual stack: waits while a new one does the work, and throws what that throws. */

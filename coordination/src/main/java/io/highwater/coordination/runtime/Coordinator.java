@@ -1,5 +1,6 @@
 package io.highwater.coordination.runtime;
 
+import io.highwater.scheduling.ThreadPool;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -7,14 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
 import org.apache.kafka.common.metrics.Metrics;
-import org.apache.kafka.common.utils.internals.KafkaThread;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorLoader;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
 import org.apache.kafka.coordinator.common.runtime.Deserializer;
@@ -49,7 +46,7 @@ public abstract class Coordinator<E> implements AutoCloseable {
     private final LeaderTerms terms = new LeaderTerms();
     private final StateLedger ledger = new StateLedger();
     private final Metrics metrics = new Metrics();
-    private final ThreadPoolExecutor metadataThread;
+    private final ThreadPool metadataThread;
     private final CompletableFuture<E> started = new CompletableFuture<>();
 
     /** The calls that came while the engine was being started, in their order. */
@@ -71,14 +68,7 @@ public abstract class Coordinator<E> implements AutoCloseable {
     protected Coordinator(String name, StateTopic stateTopic) {
         this.name = name;
         this.stateTopic = stateTopic;
-        this.metadataThread = new ThreadPoolExecutor(
-                1,
-                1,
-                10,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(),
-                task -> KafkaThread.daemon(name + "-metadata", task));
-        metadataThread.allowCoreThreadTimeOut(true);
+        this.metadataThread = ThreadPool.single(name + "-metadata", ThreadPool.LIMITED_BY_CALLER);
     }
 
     // -- the engine
@@ -290,7 +280,9 @@ public abstract class Coordinator<E> implements AutoCloseable {
         if (running != null) {
             stop(running);
         }
-        awaitMetadataThread();
+        if (!ThreadPool.stop(metadataThread, CLOSE_TIMEOUT_S)) {
+            LOG.warn("The metadata thread of {} is still busy after {} s", name, CLOSE_TIMEOUT_S);
+        }
         metrics.close();
     }
 
@@ -357,16 +349,6 @@ public abstract class Coordinator<E> implements AutoCloseable {
             if (!closed) {
                 LOG.error("{} could not handle the metadata at offset {}", name, image.offset(), e);
             }
-        }
-    }
-
-    private void awaitMetadataThread() {
-        try {
-            if (!metadataThread.awaitTermination(CLOSE_TIMEOUT_S, TimeUnit.SECONDS)) {
-                LOG.warn("The metadata thread of {} is still busy after {} s", name, CLOSE_TIMEOUT_S);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
         }
     }
 }

@@ -1,14 +1,13 @@
 package io.highwater.coordination.runtime;
 
+import io.highwater.scheduling.ThreadPool;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
 import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.utils.Utils;
-import org.apache.kafka.common.utils.internals.KafkaThread;
 import org.apache.kafka.common.utils.internals.LogContext;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecordSerde;
@@ -149,8 +148,7 @@ public abstract class ShardCoordinator<S extends CoordinatorShard<CoordinatorRec
                 .withCoordinatorRuntimeMetrics(runtimeMetrics)
                 .withCoordinatorMetrics(new NoShardMetrics())
                 // For background work, of which shards here have none.
-                .withExecutorService(
-                        Executors.newCachedThreadPool(task -> KafkaThread.daemon("highwater-background", task)))
+                .withExecutorService(ThreadPool.single("highwater-background", ThreadPool.LIMITED_BY_CALLER))
                 .withCachedBufferMaxBytesSupplier(() -> cachedBytes)
                 .build();
     }

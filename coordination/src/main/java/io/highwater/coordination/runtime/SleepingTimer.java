@@ -1,6 +1,6 @@
 package io.highwater.coordination.runtime;
 
-import org.apache.kafka.common.utils.internals.KafkaThread;
+import io.highwater.scheduling.Threads;
 import org.apache.kafka.server.util.timer.SystemTimer;
 
 /** Kafka's timer with a thread that sleeps until a task is due. Kafka's own thread wakes up five times a second. */
@@ -9,7 +9,7 @@ final class SleepingTimer extends SystemTimer {
 
     SleepingTimer(String name) {
         super(name);
-        thread = KafkaThread.daemon(name + "-reaper", this::advance);
+        thread = Threads.create(name + "-reaper", this::advance);
         thread.start();
     }
 

@@ -1,10 +1,9 @@
 package io.highwater.coordination.runtime;
 
+import io.highwater.scheduling.ThreadPool;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
@@ -16,7 +15,6 @@ import org.apache.kafka.common.record.internal.MutableRecordBatch;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.requests.TransactionResult;
-import org.apache.kafka.common.utils.internals.KafkaThread;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorLoader;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorPlayback;
 import org.apache.kafka.coordinator.common.runtime.CoordinatorRecord;
@@ -67,7 +65,7 @@ final class StateTopicLoader implements CoordinatorLoader<CoordinatorRecord> {
         this.terms = terms;
         this.deserializer = deserializer;
         this.readBytes = readBytes;
-        this.thread = Executors.newSingleThreadExecutor(task -> KafkaThread.daemon(threadName, task));
+        this.thread = ThreadPool.single(threadName, ThreadPool.LIMITED_BY_CALLER);
     }
 
     @Override
@@ -151,15 +149,10 @@ final class StateTopicLoader implements CoordinatorLoader<CoordinatorRecord> {
     @Override
     public void close() {
         closed = true;
-        thread.shutdown();
-        try {
-            if (!thread.awaitTermination(CLOSE_TIMEOUT_S, TimeUnit.SECONDS)) {
-                LOG.warn(
-                        "A load of coordinator state has not ended after {} s; the broker stops without it",
-                        CLOSE_TIMEOUT_S);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+        if (!ThreadPool.stop(thread, CLOSE_TIMEOUT_S)) {
+            LOG.warn(
+                    "A load of coordinator state has not ended after {} s; the broker stops without it",
+                    CLOSE_TIMEOUT_S);
         }
     }
 

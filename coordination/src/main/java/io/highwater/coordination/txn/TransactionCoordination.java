@@ -1,5 +1,6 @@
 package io.highwater.coordination.txn;
 
+import io.highwater.coordination.pattern.PatternThreads;
 import io.highwater.coordination.runtime.CoordinatorTime;
 import io.highwater.coordination.runtime.RecordWeight;
 import io.highwater.coordination.runtime.ShardContext;
@@ -8,6 +9,8 @@ import io.highwater.coordination.runtime.ShardReads;
 import io.highwater.coordination.runtime.StateRoom;
 import io.highwater.coordination.runtime.StateTopic;
 import io.highwater.coordination.runtime.StateTopicSettings;
+import io.highwater.scheduling.Clock;
+import io.highwater.scheduling.ThreadPool;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Comparator;
@@ -19,6 +22,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -56,6 +61,10 @@ public final class TransactionCoordination extends ShardCoordinator<TransactionS
     private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(30);
     private static final int MARKER_RETRY_MS = 100;
     private static final int MAX_WAIT_FOR_END_MS = 50;
+    private static final int MAX_WAITING_SEARCHES = 100;
+
+    /** More than one, because a marker for this broker is appended at once, and its disk can hang. */
+    private static final int MARKER_THREADS = 4;
 
     /** Older requests know no PRODUCER_FENCED. */
     private static final short INIT_KNOWS_FENCED = 4;
@@ -82,9 +91,18 @@ public final class TransactionCoordination extends ShardCoordinator<TransactionS
     private final TransactionMarkers markers;
     private final LongSupplier producerIds;
     private final DoubtedLogs inDoubt;
-    private final SearchThread patterns = new SearchThread("transaction-coordinator-patterns");
-    private final SearchThread searches = new SearchThread("transaction-coordinator-outcomes");
-    private final MarkerRetries markerRetries = new MarkerRetries();
+
+    /** A search may be slow, and must delay neither an event loop nor a transaction. Any client may send a pattern. */
+    private final ThreadPool patterns =
+            new ThreadPool("transaction-coordinator-patterns", 1, MAX_WAITING_SEARCHES, PatternThreads.STACK_BYTES);
+
+    private final ThreadPool searches = ThreadPool.single("transaction-coordinator-outcomes", MAX_WAITING_SEARCHES);
+
+    /** At most one task waits for each decided transaction. After the close, the next leader sends the markers. */
+    private final ThreadPool markerRetries = new ThreadPool(
+                    "transaction-coordinator-markers", MARKER_THREADS, ThreadPool.LIMITED_BY_CALLER)
+            .droppingLateTasks();
+
     private final Supplier<TransactionVersion> clusterVersion;
 
     /** The latest one of each partition; empty if another broker leads it now. */
@@ -145,7 +163,7 @@ public final class TransactionCoordination extends ShardCoordinator<TransactionS
                 markers,
                 () -> leaderEpoch(partition),
                 this::complete,
-                CompletableFuture.delayedExecutor(MARKER_RETRY_MS, TimeUnit.MILLISECONDS, markerRetries));
+                retry -> Clock.SYSTEM.after(MARKER_RETRY_MS, () -> markerRetries.execute(retry)));
         senders.put(partition, sender);
         return new TransactionShard(context, settings, clusterVersion, producerIds, sender, inDoubt, fencing);
     }
@@ -182,9 +200,9 @@ public final class TransactionCoordination extends ShardCoordinator<TransactionS
 
     @Override
     public void close() {
-        patterns.close();
-        searches.close();
-        markerRetries.close();
+        patterns.shutdown();
+        searches.shutdown();
+        markerRetries.shutdown();
         super.close();
     }
 
@@ -435,7 +453,7 @@ public final class TransactionCoordination extends ShardCoordinator<TransactionS
     public CompletableFuture<ListTransactionsResponseData> list(ListTransactionsRequestData request) {
         long nowMs = CoordinatorTime.INSTANCE.milliseconds();
         CompletableFuture<ListTransactionsResponseData> listed = TransactionListing.hasPattern(request)
-                ? patterns.run(() -> new TransactionListing(request, nowMs).answer(allIds().join()))
+                ? search(patterns, () -> new TransactionListing(request, nowMs).answer(allIds().join()))
                 : allIds().thenApply(new TransactionListing(request, nowMs)::answer);
         return listed.exceptionally(failure ->
                 new ListTransactionsResponseData().setErrorCode(errorOf(failure).code()));
@@ -507,11 +525,20 @@ public final class TransactionCoordination extends ShardCoordinator<TransactionS
                     OutcomeSearch search = new OutcomeSearch(orphans);
                     Supplier<Map<Orphan, TransactionResult>> read =
                             () -> search.readOn(log, partition, leaderEpoch(partition));
-                    return searches.run(read)
+                    return search(searches, read)
                             .thenCompose(done ->
                                     write("FenceOrphans", partition, shard -> shard.fence(search.unknown(), ids)))
-                            .thenCompose(done -> searches.run(read)); // a commit may have come before the fence
+                            .thenCompose(done -> search(searches, read)); // a commit may have come before the fence
                 });
+    }
+
+    /** If too many wait, it fails with an error after which clients ask again. */
+    private static <T> CompletableFuture<T> search(Executor thread, Supplier<T> search) {
+        try {
+            return CompletableFuture.supplyAsync(search, thread);
+        } catch (RejectedExecutionException e) {
+            return CompletableFuture.failedFuture(Errors.COORDINATOR_LOAD_IN_PROGRESS.exception());
+        }
     }
 
     /** The transactions of this broker that have ended and could not be completed yet. */

@@ -5,7 +5,7 @@ import io.highwater.broker.boot.StartRefusedException;
 import io.highwater.broker.config.Utf8Lines;
 import io.highwater.broker.observe.http.Json;
 import io.highwater.controlplane.Hosts;
-import io.highwater.scheduling.Threads;
+import io.highwater.scheduling.ThreadPool;
 import io.highwater.testkit.HighwaterTestCluster;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -18,14 +18,10 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NoSuchElementException;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,10 +43,8 @@ final class KitServer implements AutoCloseable {
     private final List<KitRoute<?, ?>> routes;
     private final String description;
     private final int port;
-    private final ExecutorService changes = new ThreadPoolExecutor(
-            1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(MAX_WAITING_CHANGES), Threads.named("testkit-changes"));
-    private final ExecutorService reads = new ThreadPoolExecutor(
-            0, MAX_READS, 1, TimeUnit.MINUTES, new SynchronousQueue<>(), Threads.numbered("testkit-reads"));
+    private final ExecutorService changes = ThreadPool.single("testkit-changes", MAX_WAITING_CHANGES);
+    private final ExecutorService reads = new ThreadPool("testkit-reads", MAX_READS, 0);
     private final Vertx vertx = Vertx.vertx(new VertxOptions()
             .setEventLoopPoolSize(1)
             .setFileSystemOptions(new FileSystemOptions().setClassPathResolvingEnabled(false)));
@@ -184,12 +178,8 @@ final class KitServer implements AutoCloseable {
     public void close() {
         reads.shutdownNow();
         changes.shutdownNow();
-        try {
-            if (!changes.awaitTermination(CLOSE_WAIT_SECONDS, TimeUnit.SECONDS)) {
-                LOG.warn("A change of the cluster has not ended within {} s", CLOSE_WAIT_SECONDS);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+        if (!ThreadPool.stop(changes, CLOSE_WAIT_SECONDS)) {
+            LOG.warn("A change of the cluster has not ended within {} s", CLOSE_WAIT_SECONDS);
         }
         vertx.close().toCompletionStage().toCompletableFuture().join();
     }

@@ -1,6 +1,7 @@
 package io.highwater.broker.backup.store;
 
 import io.highwater.scheduling.Clock;
+import io.highwater.scheduling.ThreadPool;
 import io.highwater.scheduling.Threads;
 import io.highwater.storage.system.SystemError;
 import io.highwater.tiering.store.ObjectStore;
@@ -11,7 +12,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -34,14 +34,7 @@ public final class StoreCalls {
     StoreCalls(ObjectStore objects, int threads, Duration limit) {
         this.objects = objects;
         this.limit = limit;
-        pool = new ThreadPoolExecutor(
-                threads,
-                threads,
-                10,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(), // a caller waits for its calls, and takes them back if they are late
-                Threads.numbered("highwater-backup-store"));
-        pool.allowCoreThreadTimeOut(true);
+        pool = new ThreadPool("highwater-backup-store", threads, ThreadPool.LIMITED_BY_CALLER);
     }
 
     /**
@@ -74,7 +67,7 @@ public final class StoreCalls {
 
     /** To interrupt a thread closes its file, and that waits as long as a file server does. */
     private static void aside(Runnable interruption) {
-        Threads.named("highwater-backup-cancel").newThread(interruption).start();
+        Threads.start("highwater-backup-cancel", interruption);
     }
 
     /** A call to the store. For one caller; only its own thread is ever interrupted. */

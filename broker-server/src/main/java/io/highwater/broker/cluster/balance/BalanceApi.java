@@ -19,7 +19,7 @@ import io.highwater.controlplane.QuorumState;
 import io.highwater.controlplane.TopicView;
 import io.highwater.controlplane.access.Access;
 import io.highwater.controlplane.access.AccessRule;
-import io.highwater.scheduling.Threads;
+import io.highwater.scheduling.ThreadPool;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
@@ -33,11 +33,8 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
@@ -69,7 +66,7 @@ public final class BalanceApi implements AutoCloseable {
     private final ControllerCalls controller;
 
     /** Users that may only describe the cluster cannot hold up those that may alter it. */
-    private final Map<AclOperation, ThreadPoolExecutor> threads =
+    private final Map<AclOperation, ThreadPool> threads =
             Map.of(AclOperation.DESCRIBE, newThread(), AclOperation.ALTER, newThread());
 
     BalanceApi(ControlPlane controlPlane, ClusterReader reader, ControllerCalls controller) {
@@ -100,7 +97,7 @@ public final class BalanceApi implements AutoCloseable {
 
     @Override
     public void close() {
-        threads.values().forEach(ThreadPoolExecutor::shutdownNow);
+        threads.values().forEach(ThreadPool::shutdownNow);
     }
 
     private static @Nullable BalanceCommand question(DescribeConfigsRequestData body) {
@@ -346,14 +343,7 @@ public final class BalanceApi implements AutoCloseable {
                         .setErrorMessage(answer.text)));
     }
 
-    /** It ends while there is no command. */
-    private static ThreadPoolExecutor newThread() {
-        return new ThreadPoolExecutor(
-                0,
-                1,
-                10,
-                TimeUnit.SECONDS,
-                new ArrayBlockingQueue<>(MAX_WAITING),
-                Threads.named("highwater-balance-commands"));
+    private static ThreadPool newThread() {
+        return ThreadPool.single("highwater-balance-commands", MAX_WAITING);
     }
 }

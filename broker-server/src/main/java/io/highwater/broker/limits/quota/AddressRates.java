@@ -38,6 +38,7 @@ public final class AddressRates {
                     before != null
                             ? before.buckets
                             : Caffeine.newBuilder()
+                                    .executor(Runnable::run)
                                     .maximumSize(MOST_ADDRESSES)
                                     .expireAfterAccess(MAX_IDLE)
                                     .build());

@@ -113,6 +113,7 @@ public final class ClientRates {
         }
         if (uses == null) {
             uses = Caffeine.newBuilder()
+                    .executor(Runnable::run)
                     .maximumWeight(MOST_CLIENTS)
                     .weigher((Key key, Use use) -> key.owner.weight())
                     .expireAfterAccess(MAX_IDLE.plusSeconds(windows.burstSeconds()))

@@ -10,6 +10,7 @@ import io.highwater.controlplane.access.PluginThreads;
 import io.highwater.controlplane.monitoring.KafkaRegistries;
 import io.highwater.controlplane.monitoring.MetricReporters;
 import io.highwater.controlplane.monitoring.TelemetryExporters;
+import io.highwater.scheduling.ThreadPool;
 import java.lang.management.ManagementFactory;
 import java.util.HashSet;
 import java.util.List;
@@ -46,7 +47,7 @@ public final class KafkaMonitoring implements AutoCloseable {
     private final Set<String> followed = new HashSet<>();
 
     /** A reporter may wait for the cluster while it starts, so the metadata must not wait for it. */
-    private final Executor changes = PluginThreads.pool("reporters", 1);
+    private final Executor changes = ThreadPool.single("highwater-reporters", PluginThreads.MAX_WAITING);
 
     /** The newest value of the setting. */
     private volatile List<String> wanted = List.of();

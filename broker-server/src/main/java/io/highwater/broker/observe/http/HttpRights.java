@@ -76,7 +76,7 @@ public final class HttpRights {
     private volatile HttpRules rules;
 
     /** Not the workers of Vert.x, which connect to other brokers. */
-    private final Executor pluginThreads = PluginThreads.pool("http-rights", PluginThreads.MAX_THREADS);
+    private final Executor pluginThreads = PluginThreads.pool("http-rights");
 
     private final TurnQueue passwords = new TurnQueue(PASSWORDS_AT_ONCE, MemoryBudget.NEXT_TICK);
     private final RefusedClientLog failures = new RefusedClientLog("refused a request over HTTP from");

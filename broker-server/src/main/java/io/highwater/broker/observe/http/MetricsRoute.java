@@ -3,14 +3,13 @@ package io.highwater.broker.observe.http;
 import io.highwater.broker.limits.memory.MemoryBudget;
 import io.highwater.broker.limits.queue.TurnQueue;
 import io.highwater.broker.metrics.Metrics;
-import io.highwater.scheduling.Threads;
+import io.highwater.scheduling.ThreadPool;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
@@ -31,7 +30,7 @@ final class MetricsRoute implements HttpRoutes, AutoCloseable {
     private final AtomicInteger underWay = new AtomicInteger();
 
     /** Not the workers of Vert.x, which connect to other brokers. */
-    private final ExecutorService threads = Executors.newCachedThreadPool(Threads.named("highwater-scrape"));
+    private final ExecutorService threads = new ThreadPool("highwater-scrape", ThreadPool.LIMITED_BY_CALLER, 0);
 
     MetricsRoute(Metrics metrics) {
         this.metrics = metrics;

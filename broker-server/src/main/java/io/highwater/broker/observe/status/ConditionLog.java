@@ -5,13 +5,11 @@ import io.highwater.broker.inspection.Condition;
 import io.highwater.broker.inspection.Condition.Severity;
 import io.highwater.broker.inspection.journal.Journal;
 import io.highwater.broker.inspection.journal.JournalEntry.Kind;
-import io.highwater.scheduling.Threads;
+import io.highwater.scheduling.ThreadPool;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -29,19 +27,13 @@ public final class ConditionLog {
 
     private final Journal journal;
     private Map<Key, Condition> reported = Map.of();
-    private final ThreadPoolExecutor thread = new ThreadPoolExecutor(
-            0,
-            1,
-            1,
-            TimeUnit.SECONDS,
-            new ArrayBlockingQueue<>(MAX_WAITING_LINES),
-            Threads.named("highwater-conditions"),
-            new ThreadPoolExecutor.DiscardOldestPolicy());
+    private final ThreadPool thread = ThreadPool.single("highwater-conditions", MAX_WAITING_LINES);
 
     private record Key(String cause, String subject) {}
 
     public ConditionLog(Journal journal) {
         this.journal = journal;
+        thread.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardOldestPolicy());
     }
 
     /** Reports what has changed since the last call. For one thread. */

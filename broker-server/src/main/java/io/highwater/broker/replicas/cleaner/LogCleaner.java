@@ -10,9 +10,12 @@ import io.highwater.broker.partition.Partition;
 import io.highwater.broker.replicas.DirectoryView;
 import io.highwater.broker.replicas.Partitions;
 import io.highwater.broker.replicas.cleaner.DirtyLogs.DirtyLog;
+import io.highwater.scheduling.Clock;
 import io.highwater.scheduling.FatalErrors;
 import io.highwater.scheduling.RateBucket;
-import io.highwater.scheduling.Threads;
+import io.highwater.scheduling.Stopwatch;
+import io.highwater.scheduling.ThreadPool;
+import io.highwater.scheduling.Timers;
 import io.highwater.storage.compaction.CleanerSettings;
 import io.highwater.storage.compaction.CleaningAbortedException;
 import io.highwater.storage.compaction.CleaningResult;
@@ -22,8 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;
@@ -51,31 +52,32 @@ public final class LogCleaner implements AutoCloseable {
 
     private final LiveConfig config;
     private final Partitions partitions;
+    private final Clock clock;
     private final DirtyLogs dirtyLogs;
 
     /** Shared by the cleaner threads. A pause saves nothing up. */
     private final RateBucket limit;
 
     private final LongAdder ioBytes = new LongAdder();
-    private final ScheduledThreadPoolExecutor threads;
+    private final Timers threads;
 
     /** By name of the thread. */
     private final Map<String, Pass> lastPasses = new ConcurrentHashMap<>();
 
-    /** One for each thread that is wanted. Guarded by this. */
-    private final List<Future<?>> rounds = new ArrayList<>();
+    /** What ends each of the repetitions, one for each thread that is wanted. Guarded by this. */
+    private final List<Runnable> rounds = new ArrayList<>();
 
-    private volatile long lookedAtNanos = System.nanoTime();
+    private final Stopwatch sinceLook = new Stopwatch();
     private volatile boolean closed;
 
     /** Compacts nothing before {@link #start}. */
-    public LogCleaner(LiveConfig config, Partitions partitions) {
+    public LogCleaner(LiveConfig config, Partitions partitions, Clock clock) {
+        this.clock = clock;
         this.config = config;
         this.partitions = partitions;
         this.dirtyLogs = new DirtyLogs(partitions::hosted);
-        this.limit = RateBucket.empty(maxBytesPerSecond(config), 0, System.nanoTime());
-        this.threads = new ScheduledThreadPoolExecutor(1, Threads.numbered("highwater-cleaner"));
-        threads.setRemoveOnCancelPolicy(true);
+        this.limit = RateBucket.empty(maxBytesPerSecond(config), 0, clock.nanos());
+        this.threads = new Timers("highwater-cleaner", 1, clock);
     }
 
     /** Begins, when the logs are open. */
@@ -92,13 +94,13 @@ public final class LogCleaner implements AutoCloseable {
         if (closed) {
             return;
         }
-        rounds.forEach(round -> round.cancel(false)); // a compaction under way goes on
+        rounds.forEach(Runnable::run); // a compaction under way goes on
         rounds.clear();
         int count = now.getInt("log.cleaner.threads");
         long backoffMs = Math.max(1, now.getLong("log.cleaner.backoff.ms"));
         threads.setCorePoolSize(Math.max(1, count));
         for (int i = 0; i < count; i++) {
-            rounds.add(threads.scheduleWithFixedDelay(this::cleanWhatIsDue, 0, backoffMs, TimeUnit.MILLISECONDS));
+            rounds.add(threads.every(0, backoffMs, this::cleanWhatIsDue));
         }
     }
 
@@ -106,17 +108,17 @@ public final class LogCleaner implements AutoCloseable {
         try {
             // A log whose pass ends early, for example for want of room, is still the dirtiest: the others come first.
             Set<Partition> skipped = new HashSet<>();
-            long skippedAtNanos = System.nanoTime();
+            long skippedAtNanos = clock.nanos();
             while (!closed) {
-                lookedAtNanos = System.nanoTime();
+                sinceLook.restart();
                 DirtyLog next = dirtyLogs.take(config.current().getInt("log.cleaner.threads"), skipped);
                 if (next == null) {
                     return;
                 }
                 if (!clean(next)) {
                     skipped.add(next.partition());
-                    skippedAtNanos = System.nanoTime();
-                } else if (msSince(skippedAtNanos) >= config.current().getLong("log.cleaner.backoff.ms")) {
+                    skippedAtNanos = clock.nanos();
+                } else if (clock.msSince(skippedAtNanos) >= config.current().getLong("log.cleaner.backoff.ms")) {
                     skipped.clear();
                 }
             }
@@ -159,7 +161,7 @@ public final class LogCleaner implements AutoCloseable {
     /** One compaction. For its thread. */
     private final class Progress {
         private final Partition partition;
-        private final long startNanos = System.nanoTime();
+        private final long startNanos = clock.nanos();
         private long toldAtNanos = startNanos;
         private long bytes;
 
@@ -177,15 +179,15 @@ public final class LogCleaner implements AutoCloseable {
                     throw new CleaningAbortedException("interrupted");
                 }
             }
-            limit.take(moreBytes, System.nanoTime());
+            limit.take(moreBytes, clock.nanos());
             ioBytes.add(moreBytes);
             bytes += moreBytes;
-            if (msSince(toldAtNanos) >= PROGRESS_MS) {
-                toldAtNanos = System.nanoTime();
+            if (clock.msSince(toldAtNanos) >= PROGRESS_MS) {
+                toldAtNanos = clock.nanos();
                 LOG.info(
                         "[{}] is being compacted for {} s; {} MB read and written",
                         partition.topicPartition(),
-                        TimeUnit.MILLISECONDS.toSeconds(msSince(startNanos)),
+                        TimeUnit.MILLISECONDS.toSeconds(clock.msSince(startNanos)),
                         megabytes(bytes));
             }
         }
@@ -194,11 +196,11 @@ public final class LogCleaner implements AutoCloseable {
             if (closed) {
                 throw new CleaningAbortedException("the broker stops");
             }
-            return partition.cleaning().isEnding() ? 0 : limit.waitMs(maxBytesPerSecond(config), System.nanoTime());
+            return partition.cleaning().isEnding() ? 0 : limit.waitMs(maxBytesPerSecond(config), clock.nanos());
         }
 
         void ended(CleaningResult result, long overdueMs) {
-            long durationMs = msSince(startNanos);
+            long durationMs = clock.msSince(startNanos);
             lastPasses.put(
                     Thread.currentThread().getName(),
                     new Pass(result.mapFill(), result.readBytes(), result.writtenBytes(), durationMs, overdueMs));
@@ -222,8 +224,7 @@ public final class LogCleaner implements AutoCloseable {
     public CleanerMetrics.Sample sample() {
         return new CleanerMetrics.Sample(
                 dirtyLogs.largestRatio(),
-                msSince(lookedAtNanos),
-                deadThreads(),
+                sinceLook.elapsedMs(),
                 ioBytes.sum(),
                 List.copyOf(lastPasses.values()),
                 partitions.directories().stream().map(LogCleaner::sample).toList());
@@ -239,30 +240,17 @@ public final class LogCleaner implements AutoCloseable {
                         .toList());
     }
 
-    private synchronized int deadThreads() {
-        return (int) rounds.stream().filter(Future::isDone).count();
-    }
-
     /** Ends a compaction after the buffer that it is at. Segments that it has replaced stay replaced. Blocks. */
     @Override
     public void close() {
         synchronized (this) {
             closed = true;
-            rounds.forEach(round -> round.cancel(false));
+            rounds.forEach(Runnable::run);
             rounds.clear();
         }
-        threads.shutdown();
-        try {
-            if (!threads.awaitTermination(CLOSE_WAIT_SECONDS, TimeUnit.SECONDS)) {
-                LOG.warn("A compaction has not ended after {} s", CLOSE_WAIT_SECONDS);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+        if (!ThreadPool.stop(threads, CLOSE_WAIT_SECONDS)) {
+            LOG.warn("A compaction has not ended after {} s", CLOSE_WAIT_SECONDS);
         }
-    }
-
-    private static long msSince(long nanos) {
-        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - nanos);
     }
 
     private static double megabytes(long bytes) {

@@ -1,6 +1,7 @@
 package io.highwater.broker.replicas.recovery;
 
 import io.highwater.broker.partition.Partition;
+import io.highwater.scheduling.ThreadPool;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Consumer;
@@ -24,11 +25,13 @@ public record RecoveryServices(
 
     /** A thread for {@link #repairs}. It begins with the first task, and is never interrupted, which would close files. */
     public static ExecutorService repairThread() {
-        return WorkerThread.named("highwater-repair");
+        return ThreadPool.single("highwater-repair", ThreadPool.LIMITED_BY_CALLER)
+                .droppingLateTasks();
     }
 
     /** The same for {@link #verifications}. */
     public static ExecutorService verificationThread() {
-        return WorkerThread.named("highwater-verify");
+        return ThreadPool.single("highwater-verify", ThreadPool.LIMITED_BY_CALLER)
+                .droppingLateTasks();
     }
 }

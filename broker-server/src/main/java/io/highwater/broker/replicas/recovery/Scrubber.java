@@ -5,6 +5,7 @@ import io.highwater.broker.partition.Partition;
 import io.highwater.broker.partition.RoleListener;
 import io.highwater.scheduling.Clock;
 import io.highwater.scheduling.RateBucket;
+import io.highwater.scheduling.ThreadPool;
 import io.highwater.storage.damage.Damage;
 import io.highwater.storage.damage.DamageWatcher;
 import io.highwater.storage.damage.SegmentReader;
@@ -64,7 +65,8 @@ public final class Scrubber implements RoleListener, AutoCloseable {
     private final SuspicionFilter filter;
     private final List<DamageListener> listeners = new CopyOnWriteArrayList<>();
     private final Map<Path, DirectoryScrub> scrubs = new ConcurrentHashMap<>();
-    private final ExecutorService rounds = WorkerThread.named("highwater-scrub");
+    private final ExecutorService rounds =
+            ThreadPool.single("highwater-scrub", 1).droppingLateTasks();
     private final ExecutorService urgent;
     private final CountDownLatch closed = new CountDownLatch(1);
     private final LongAdder checkedBytes = new LongAdder();
@@ -82,7 +84,12 @@ public final class Scrubber implements RoleListener, AutoCloseable {
      * @param intervalMs from the start of one round to that of the next; 0 or -1 for no rounds and no checks by fetches
      */
     public Scrubber(LongSupplier intervalMs, LongSupplier bytesPerSecond, Clock clock) {
-        this(intervalMs, bytesPerSecond, clock, WorkerThread.named("highwater-suspicions"));
+        this(
+                intervalMs,
+                bytesPerSecond,
+                clock,
+                ThreadPool.single("highwater-suspicions", ThreadPool.LIMITED_BY_CALLER)
+                        .droppingLateTasks());
     }
 
     /** @param urgent checks suspicions */
@@ -140,15 +147,10 @@ public final class Scrubber implements RoleListener, AutoCloseable {
     @Override
     public void close() {
         closed.countDown();
-        try {
-            for (ExecutorService thread : List.of(rounds, urgent)) {
-                thread.shutdown();
-                if (!thread.awaitTermination(CLOSE_WAIT_SECONDS, TimeUnit.SECONDS)) {
-                    LOG.warn("A check for damage has not ended after {} s", CLOSE_WAIT_SECONDS);
-                }
+        for (ExecutorService thread : List.of(rounds, urgent)) {
+            if (!ThreadPool.stop(thread, CLOSE_WAIT_SECONDS)) {
+                LOG.warn("A check for damage has not ended after {} s", CLOSE_WAIT_SECONDS);
             }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
         }
     }
 

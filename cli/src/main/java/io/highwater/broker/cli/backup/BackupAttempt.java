@@ -9,6 +9,7 @@ import io.highwater.broker.cli.client.BrokerConnections;
 import io.highwater.broker.cli.client.ClusterConnection;
 import io.highwater.broker.cli.client.ClusterConnection.Cluster;
 import io.highwater.broker.cluster.balance.state.MoveJson;
+import io.highwater.scheduling.ThreadPool;
 import io.highwater.scheduling.Threads;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -18,7 +19,6 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -68,7 +68,7 @@ final class BackupAttempt implements AutoCloseable {
                 .forEach(broker -> links.add(new Link(
                         broker,
                         connection.brokers("highwater-backup"),
-                        Executors.newSingleThreadExecutor(Threads.named("highwater-backup-steps")))));
+                        ThreadPool.single("highwater-backup-steps", ThreadPool.LIMITED_BY_CALLER))));
         Runtime.getRuntime().addShutdownHook(onSignal);
     }
 

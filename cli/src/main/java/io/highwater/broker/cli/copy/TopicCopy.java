@@ -2,7 +2,7 @@ package io.highwater.broker.cli.copy;
 
 import io.highwater.broker.cli.backup.BackupConsole;
 import io.highwater.coordination.history.Phrases;
-import io.highwater.scheduling.Threads;
+import io.highwater.scheduling.ThreadPool;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -151,7 +150,7 @@ public final class TopicCopy {
         boolean isExact = interrupted != null;
         List<Long> firstLimits = earlier != null && isExact ? earlier.pending() : plan.ends();
         deleted = earlier != null && isExact ? earlier.deleted() : 0;
-        ExecutorService reading = Executors.newSingleThreadExecutor(Threads.named("highwater-copy"));
+        ExecutorService reading = ThreadPool.single("highwater-copy", ThreadPool.LIMITED_BY_CALLER);
         try {
             List<Long> next = plan.first();
             Future<CopySteps.Read> ahead = reading.submit(() -> steps.read(plan.first(), firstLimits, isExact));

@@ -26,6 +26,6 @@ public final class StopFile {
             }
             stop.run();
         };
-        Threads.create("highwater-stop-file", watch).start();
+        Threads.start("highwater-stop-file", watch);
     }
 }

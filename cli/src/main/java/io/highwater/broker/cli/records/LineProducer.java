@@ -122,8 +122,7 @@ public final class LineProducer {
                                 ? "all that you type is one record; Ctrl-D ends it"
                                 : "each line that you type is a record; Ctrl-C ends");
             }
-            Threads.create("highwater-input", () -> sendAll(input, maxBytes, partitioning, producer))
-                    .start();
+            Threads.start("highwater-input", () -> sendAll(input, maxBytes, partitioning, producer));
             while (!end.await(Progress.INTERVAL_MS, TimeUnit.MILLISECONDS)) {
                 deliveries.show(progress);
             }

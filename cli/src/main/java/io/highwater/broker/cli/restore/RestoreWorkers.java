@@ -7,7 +7,7 @@ import io.highwater.broker.cli.backup.BackupConsole;
 import io.highwater.broker.cli.client.BrokerConnections;
 import io.highwater.broker.cli.client.ClusterConnection;
 import io.highwater.coordination.history.Phrases;
-import io.highwater.scheduling.Threads;
+import io.highwater.scheduling.ThreadPool;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -17,7 +17,6 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -29,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 final class RestoreWorkers implements AutoCloseable {
     private static final int THREADS = 4;
 
-    private final ExecutorService pool = Executors.newFixedThreadPool(THREADS, Threads.numbered("highwater-restore"));
+    private final ExecutorService pool = new ThreadPool("highwater-restore", THREADS, THREADS);
     private final List<Worker> workers = new ArrayList<>();
     private final AtomicLong readBytes = new AtomicLong();
     private final AtomicReference<@Nullable Exception> failure = new AtomicReference<>();

@@ -40,8 +40,10 @@ public final class PrincipalAcls {
     private final ImmutableMap<Uuid, String> principals;
 
     private final ImmutableMap<String, AclCache> byPrincipal;
-    private final Cache<String, Authorizer> authorizers =
-            Caffeine.newBuilder().maximumSize(MAX_PRINCIPALS).build();
+    private final Cache<String, Authorizer> authorizers = Caffeine.newBuilder()
+            .executor(Runnable::run)
+            .maximumSize(MAX_PRINCIPALS)
+            .build();
 
     /**
      * The state before the ACLs are {@link #loaded}, in which only super users can be served.

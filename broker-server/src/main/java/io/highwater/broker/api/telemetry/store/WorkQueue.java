@@ -1,6 +1,6 @@
 package io.highwater.broker.api.telemetry.store;
 
-import io.highwater.controlplane.access.PluginThreads;
+import io.highwater.scheduling.ThreadPool;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
@@ -20,7 +20,7 @@ final class WorkQueue implements AutoCloseable {
     private final AtomicLong usedBytes = new AtomicLong();
 
     WorkQueue(String name, int maxThreads) {
-        threads = PluginThreads.pool(name, maxThreads);
+        threads = new ThreadPool("highwater-" + name, maxThreads, ThreadPool.LIMITED_BY_CALLER);
     }
 
     /** Null if the queue is full or closed. The task has left the queue when the result completes. */

@@ -14,7 +14,7 @@ import io.highwater.controlplane.format.InitialVoters;
 import io.highwater.controlplane.format.RestoredCluster;
 import io.highwater.controlplane.format.RestoredNode;
 import io.highwater.coordination.history.Phrases;
-import io.highwater.scheduling.Threads;
+import io.highwater.scheduling.ThreadPool;
 import io.highwater.storage.dir.DirectoryRefusedException;
 import io.highwater.storage.dir.DiskSpace;
 import io.highwater.storage.dir.DurableFiles;
@@ -38,7 +38,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -235,7 +234,7 @@ public final class NodeRestore {
         int bufferBytes = largestPiece();
         int threads = Math.min(MAX_THREADS, MAX_BUFFER_BYTES / Math.max(1, bufferBytes));
         ThreadLocal<ByteBuffer> buffers = ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(bufferBytes));
-        ExecutorService pool = Executors.newFixedThreadPool(threads, Threads.numbered("highwater-restore"));
+        ExecutorService pool = new ThreadPool("highwater-restore", threads, ThreadPool.LIMITED_BY_CALLER);
         placed.forEach((directory, its) -> its.forEach(replica -> pool.execute(() -> {
             try {
                 if (failure.get() == null) {
