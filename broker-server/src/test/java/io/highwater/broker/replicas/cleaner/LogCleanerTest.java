@@ -9,6 +9,7 @@ import io.highwater.broker.metrics.TestMetrics;
 import io.highwater.broker.partition.Batches;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.replicas.TestNode;
+import io.highwater.scheduling.Clock;
 import io.highwater.storage.producer.VerificationGuards;
 import io.highwater.storage.validation.ValidationBudget;
 import java.io.IOException;
@@ -40,7 +41,7 @@ class LogCleanerTest {
     @BeforeEach
     void twoDirtyLogs() throws Exception {
         node = new TestNode(directory);
-        cleaner = new LogCleaner(node.config, node.partitions);
+        cleaner = new LogCleaner(node.config, node.partitions, Clock.SYSTEM);
         for (String topic : new String[] {"orders", "prices"}) {
             node.configure(topic, Map.of("cleanup.policy", "compact", "internal.segment.bytes", "" + SEGMENT_BYTES));
             node.create(topic, 1);
