@@ -27,8 +27,8 @@ public final class CompatibilityStatement {
         statement
                 .text
                 .append("# Compatibility\n\n"
-                        + "This page lists the versions of each API that Highwater offers to clients. `highwater apis`"
-                        + " prints it.\nThe last column has those of Kafka ")
+                        + "The tables list the versions of each API that Highwater offers to clients.\n"
+                        + "The last column has those of Kafka ")
                 .append(AppInfoParser.getVersion())
                 .append(".\n");
         statement.listener("Listeners for clients and brokers", ListenerRole.BROKER, ListenerType.BROKER);
