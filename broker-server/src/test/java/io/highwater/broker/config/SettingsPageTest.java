@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -60,7 +61,7 @@ class SettingsPageTest {
                 .filter(SettingsPageTest::isIgnored);
 
         String page = withTable(old, "own", own, NAME, DEFAULT, ALLOWED, DYNAMIC, meaning);
-        page = withTable(page, "broker", kafkas, NAME, DEFAULT, ALLOWED, DYNAMIC);
+        page = withPart(page, "broker", defaults(kafkas.toList()));
         page = withTable(page, "ignored", ignored, NAME, REASON);
         page = withTable(page, "topic", shown(SettingTable.TOPIC), NAME, DEFAULT, ALLOWED, FALLBACK);
         page = withTable(page, "group", shown(SettingTable.GROUP), NAME, DEFAULT, ALLOWED, FALLBACK);
@@ -68,15 +69,50 @@ class SettingsPageTest {
     }
 
     private static String withTable(String page, String name, Stream<Setting> settings, Column... columns) {
-        String begin = "<!-- " + name + ": written by SettingsPageTest -->\n";
-        String end = "<!-- end of " + name + " -->";
-        assertThat(page).containsSubsequence(begin, end);
         String table = row(List.of(columns), Column::title)
                 + row(List.of(columns), column -> "---")
                 + settings.map(setting ->
                                 row(List.of(columns), column -> column.cell().apply(setting)))
                         .collect(Collectors.joining());
-        return page.substring(0, page.indexOf(begin)) + begin + "\n" + table + "\n" + page.substring(page.indexOf(end));
+        return withPart(page, name, table);
+    }
+
+    private static String withPart(String page, String name, String part) {
+        String begin = "<!-- " + name + ": written by SettingsPageTest -->\n";
+        String end = "<!-- end of " + name + " -->";
+        assertThat(page).containsSubsequence(begin, end);
+        return page.substring(0, page.indexOf(begin)) + begin + "\n" + part + "\n" + page.substring(page.indexOf(end));
+    }
+
+    /** A list of names and defaults for each way in which a setting can change. */
+    private static String defaults(List<Setting> settings) {
+        return settings.stream()
+                .collect(Collectors.groupingBy(
+                        SettingsPageTest::heading,
+                        TreeMap::new,
+                        Collectors.mapping(SettingsPageTest::line, Collectors.joining())))
+                .entrySet()
+                .stream()
+                .map(list -> "### " + list.getKey() + "\n\n```text\n" + list.getValue() + "```\n")
+                .collect(Collectors.joining("\n"));
+    }
+
+    private static String heading(Setting setting) {
+        return switch (setting.change()) {
+            case FIXED -> "Not dynamic";
+            case BROKER -> "Dynamic for one broker";
+            case CLUSTER, OWN -> "Dynamic";
+            case RATE -> "Dynamic only, and not in a file";
+        };
+    }
+
+    private static String line(Setting setting) {
+        String text = setting.defaultText();
+        if (text == null) {
+            return setting.name() + (setting.required() ? " (required)\n" : "\n");
+        }
+        boolean isFixed = setting.fate().kind() == Fate.Kind.REFUSED;
+        return setting.name() + "=" + text + (isFixed ? " (only this value, while tiered storage is on)\n" : "\n");
     }
 
     private static String row(List<Column> columns, Function<Column, String> cell) {
@@ -111,9 +147,6 @@ class SettingsPageTest {
     }
 
     private static String allowed(Setting setting) {
-        if (setting.fate().kind() == Fate.Kind.REFUSED) {
-            return "only the default, while tiered storage is on";
-        }
         String type = setting.type().name().toLowerCase(Locale.ROOT);
         String values = setting.allowedInWords();
         return values.startsWith("any value") ? type : type + ": " + values;
