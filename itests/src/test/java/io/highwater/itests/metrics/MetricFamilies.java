@@ -7,9 +7,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
-/** The metric families of some scrapes as a table with name, type, labels and description. */
+/** The metric families of some scrapes, as the manual lists them. */
 final class MetricFamilies {
     private static final Pattern SAMPLE = Pattern.compile("([a-zA-Z_0-9]+)(?:\\{(.*)})? [^ ]+");
     private static final Pattern LABEL = Pattern.compile("([a-zA-Z_0-9]+)=\"(?:[^\"\\\\]|\\\\.)*\"");
@@ -47,14 +46,26 @@ final class MetricFamilies {
         }
     }
 
-    /** Without the metrics of JVM and process, which come from a library and depend on JVM and system. */
-    String table() {
-        return families.entrySet().stream()
-                .filter(each ->
-                        each.getKey().startsWith("kafka_") || each.getKey().startsWith("highwater_"))
-                .map(each -> "| `" + each.getKey() + "` | " + each.getValue().type + " | "
-                        + String.join(", ", each.getValue().labels) + " | "
-                        + each.getValue().help.replace("|", "\\|") + " |")
-                .collect(Collectors.joining("\n"));
+    /**
+     * The rows of Highwater's own metrics and of those of lag, and then the names of Kafka's. The metrics of JVM and
+     * process are left out, because they come from a library and depend on JVM and system.
+     */
+    String markdown() {
+        StringBuilder rows = new StringBuilder();
+        StringBuilder names = new StringBuilder();
+        StringBuilder zeros = new StringBuilder();
+        families.forEach((name, family) -> {
+            if (name.startsWith("highwater_") || name.startsWith("kafka_consumergroup_")) {
+                rows.append("| `%s` | %s | %s | %s |\n"
+                        .formatted(
+                                name, family.type, String.join(", ", family.labels), family.help.replace("|", "\\|")));
+            } else if (name.startsWith("kafka_")) {
+                (family.help.startsWith("Always 0") ? zeros : names)
+                        .append(name)
+                        .append('\n');
+            }
+        });
+        return rows + "\n### Kafka's series\n\n```text\n" + names
+                + "```\n\n### Kafka's series that are always 0\n\n```text\n" + zeros + "```\n";
     }
 }

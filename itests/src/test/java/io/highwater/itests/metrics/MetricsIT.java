@@ -407,7 +407,7 @@ class MetricsIT {
         String begin = "| --- | --- | --- | --- |\n";
 
         eventually().untilAsserted(() -> {
-            String table = new MetricFamilies(scrapes(1, 2, 3, 4, 5)).table() + "\n";
+            String table = new MetricFamilies(scrapes(1, 2, 3, 4, 5)).markdown();
             String text = Files.readString(document);
             int from = text.indexOf(begin) + begin.length();
             if (Boolean.getBoolean("highwater.metrics.write")) {

@@ -52,7 +52,10 @@ class MBeanViewTest {
     void everyNameOfTheTableHasASeries() throws IOException {
         String documented = Files.readString(Path.of("../docs/reference/metrics.md"));
 
-        assertThat(names.families()).isNotEmpty().allMatch(family -> documented.contains("| `" + family + "` |"));
+        assertThat(names.families())
+                .isNotEmpty()
+                .allMatch(family ->
+                        documented.contains("| `" + family + "` |") || documented.contains("\n" + family + "\n"));
     }
 
     @Test
