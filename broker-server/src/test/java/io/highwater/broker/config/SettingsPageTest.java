@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.TreeMap;
@@ -26,8 +27,6 @@ class SettingsPageTest {
     private static final Column DEFAULT = new Column("Default", SettingsPageTest::defaultOf);
     private static final Column ALLOWED = new Column("Allowed", SettingsPageTest::allowed);
     private static final Column DYNAMIC = new Column("Dynamic", SettingsPageTest::dynamic);
-    private static final Column REASON =
-            new Column("Reason", setting -> setting.fate().reason());
     private static final Column FALLBACK = new Column("Broker's setting", SettingsPageTest::fallbacks);
 
     @Test
@@ -62,10 +61,10 @@ class SettingsPageTest {
 
         String page = withTable(old, "own", own, NAME, DEFAULT, ALLOWED, DYNAMIC, meaning);
         page = withPart(page, "broker", defaults(kafkas.toList()));
-        page = withTable(page, "ignored", ignored, NAME, REASON);
-        page = withTable(page, "topic", shown(SettingTable.TOPIC), NAME, DEFAULT, ALLOWED, FALLBACK);
-        page = withTable(page, "group", shown(SettingTable.GROUP), NAME, DEFAULT, ALLOWED, FALLBACK);
-        return withTable(page, "client metrics", shown(SettingTable.CLIENT_METRICS), NAME, DEFAULT, ALLOWED);
+        page = withPart(page, "ignored", reasons(ignored));
+        page = withTable(page, "topic", shown(SettingTable.TOPIC), NAME, DEFAULT, FALLBACK);
+        page = withTable(page, "group", shown(SettingTable.GROUP), NAME, DEFAULT, FALLBACK);
+        return withTable(page, "client metrics", shown(SettingTable.CLIENT_METRICS), NAME, DEFAULT);
     }
 
     private static String withTable(String page, String name, Stream<Setting> settings, Column... columns) {
@@ -82,6 +81,19 @@ class SettingsPageTest {
         String end = "<!-- end of " + name + " -->";
         assertThat(page).containsSubsequence(begin, end);
         return page.substring(0, page.indexOf(begin)) + begin + "\n" + part + "\n" + page.substring(page.indexOf(end));
+    }
+
+    /** One row for each reason. */
+    private static String reasons(Stream<Setting> settings) {
+        return settings
+                .collect(Collectors.groupingBy(
+                        setting -> setting.fate().reason(),
+                        LinkedHashMap::new,
+                        Collectors.mapping(NAME.cell(), Collectors.joining(", "))))
+                .entrySet()
+                .stream()
+                .map(row -> "| " + row.getValue() + " | " + row.getKey() + " |\n")
+                .collect(Collectors.joining("", "| Settings | Reason |\n| --- | --- |\n", ""));
     }
 
     /** A list of names and defaults for each way in which a setting can change. */

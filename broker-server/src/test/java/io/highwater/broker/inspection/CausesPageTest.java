@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -41,10 +42,19 @@ class CausesPageTest {
     }
 
     private static String table(Cause.Section section) {
-        return Stream.of(Cause.values())
+        Map<Boolean, List<Cause>> byNeed = Stream.of(Cause.values())
                 .filter(each -> each.section() == section)
+                .collect(Collectors.partitioningBy(CausesPageTest::needsRow));
+        String rows = byNeed.get(true).stream()
                 .map(each -> "| `" + each + "`" + (each.isOutage() ? " (outage)" : "")
                         + (each.isRestricted() ? " (restricted)" : "") + " | " + each.meaning() + " |\n")
                 .collect(Collectors.joining("", "| Cause | Meaning |\n| --- | --- |\n", ""));
+        String others = byNeed.get(false).stream().map(each -> "`" + each + "`").collect(Collectors.joining(", "));
+        return others.isEmpty() ? rows : rows + "| other causes | " + others + " |\n";
+    }
+
+    /** A meaning of one sentence without a link or a name in code says no more than the text of a finding. */
+    private static boolean needsRow(Cause cause) {
+        return cause.isOutage() || cause.isRestricted() || cause.meaning().matches(".*(\\. |]\\(|`).*");
     }
 }

@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
 class HelpTest {
     private static final String BEGIN = "<!-- options: written by HelpTest -->\n";
     private static final String END = "<!-- end of options -->";
+    private static final String TABLE = "\n| Option | Meaning |\n| --- | --- |\n";
 
     @Test
     void theHelpOfACommandHasItsOptionsAndNoOthers() {
@@ -123,7 +125,8 @@ class HelpTest {
     }
 
     private static String reference() {
-        StringBuilder text = new StringBuilder();
+        List<String> shared = sharedRows();
+        StringBuilder text = new StringBuilder("\n### Shared options\n" + TABLE + String.join("", shared));
         for (Command command : Commands.listed().toList()) {
             text.append("\n### highwater %s\n\n`%s`\n\n%s\n"
                     .formatted(command.name, Help.usage(command), Help.sentence(marked(command.summary))));
@@ -138,14 +141,37 @@ class HelpTest {
                                         .collect(Collectors.joining(", ")))));
             }
             if (!Help.listed(command).isEmpty()) {
-                text.append("\n| Option | Meaning |\n| --- | --- |\n");
-                Help.listed(command)
-                        .forEach(option -> text.append("| `%s` | %s |\n"
-                                .formatted(option.usage, Help.sentence(marked(Help.meaning(option))))));
-                text.append("\nExit code: %s, 2 for wrong usage.\n".formatted(marked(command.exitCodes)));
+                Map<Boolean, List<Option<?>>> byShared = Help.listed(command).stream()
+                        .collect(Collectors.partitioningBy(option -> shared.contains(row(option))));
+                if (!byShared.get(false).isEmpty()) {
+                    text.append(TABLE);
+                    byShared.get(false).forEach(option -> text.append(row(option)));
+                }
+                if (!byShared.get(true).isEmpty()) {
+                    text.append(byShared.get(true).stream()
+                            .map(option -> "`" + option + "`")
+                            .collect(Collectors.joining(", ", "\n[Shared options](#shared-options): ", ".\n")));
+                }
+                text.append("\nExit code: %s.\n".formatted(marked(command.exitCodes)));
             }
         }
         return text.toString();
+    }
+
+    /** The rows that are the same for at least three commands. */
+    private static List<String> sharedRows() {
+        List<String> rows = Commands.listed()
+                .flatMap(command -> Help.listed(command).stream())
+                .map(HelpTest::row)
+                .toList();
+        return rows.stream()
+                .filter(row -> Collections.frequency(rows, row) >= 3)
+                .distinct()
+                .toList();
+    }
+
+    private static String row(Option<?> option) {
+        return "| `%s` | %s |\n".formatted(option.usage, Help.sentence(marked(Help.meaning(option))));
     }
 
     /** Sets options, settings, addresses and patterns as code. */
