@@ -1,4 +1,8 @@
 // Judges what the panels show. It has no browser, file or clock.
+//
+// It judges the measurements of page/observe.js, because a comparison of pixels would fail with each recording, and would
+// not say what is wrong. A dashboard in test has a panel with each fault, so that a new version of the libraries cannot
+// switch a check off unnoticed.
 
 /** @import { Seen, View } from "./types.js" */
 /** @typedef {{view: View, panel?: Seen, kind: string, detail: string}} Fault */

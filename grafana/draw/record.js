@@ -1,5 +1,10 @@
 // record.js NAME FOLDER: lets Prometheus scrape a cluster while it goes through troubles. The folder gets Prometheus's
 // data and moments.json. It is a process of its own, because the clients of a cluster that has ended retry for ever.
+//
+// Invented series would miss many faults of a dashboard, which come from the results that Prometheus returns after a
+// node has died. For example, it still returns a rate for the node when the series with the node's id has already ended.
+// A recording takes real time, so it is not among the checks of every change. No recording is committed, because it
+// would not follow changes of the metrics.
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { setTimeout as pause } from "node:timers/promises";

@@ -18,7 +18,9 @@ import org.jspecify.annotations.Nullable;
  * their number (int32).
  */
 public final class HealthFields {
+    /** The flags are 1 for healthy, 2 for has handed over, and 4 for has writes with {@code acks=1} or 0. */
     private static final int TAG = 10_002;
+
     private static final int WELL = 1;
     private static final int HANDED_OVER = 2;
     private static final int UNREPLICATED_WRITES = 4;

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Asks a broker for a ticket to its HTTP port, as a tagged field of DescribeCluster, which Kafka ignores. */
 public final class HttpTicketField {
+    /** Request: empty, or "http" if the client will send the ticket without TLS. Response: the ticket in ASCII. */
     private static final int TAG = 10_020;
 
     private static final String WITHOUT_TLS = "http";

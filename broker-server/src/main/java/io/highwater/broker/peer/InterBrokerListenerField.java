@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * registration does not tell the listeners apart, and a dedicated controller does not have the brokers' settings.
  */
 public final class InterBrokerListenerField {
+    /** The name in UTF-8. Only a broker with several listeners sends it. */
     private static final int TAG = 10_006;
 
     private InterBrokerListenerField() {}

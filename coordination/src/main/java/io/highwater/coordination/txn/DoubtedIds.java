@@ -24,10 +24,10 @@ final class DoubtedIds {
     /** An id that has had more producer ids than this takes every other one for a former one. */
     static final int MAX_REMEMBERED = 8;
 
-    /** The tagged field with the last producer id in doubt; see {@link Renewals}. */
+    /** The tagged field with the last producer id in doubt (int64); see {@link Renewals}. */
     private static final int LAST_TAG = 10_001;
 
-    /** The tagged field with those before it. Release 0.5 did not write it, and has forgotten them. */
+    /** The tagged field with those before it (int64; -1 stands for forgotten ones). Release 0.5 did not write it, and has forgotten them. */
     private static final int EARLIER_TAG = 10_002;
 
     /** Stands for producer ids that are forgotten. */

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * response, also at the next coordinator, and must not be fenced by its own first request. One thread at a time.
  */
 final class Renewals {
-    /** The tagged field with the producer that asked. Far above Kafka's own tags; Kafka skips it. */
+    /** The tagged field with the id (int64) and epoch (int16) of the producer that asked. Far above Kafka's own tags. */
     private static final int TAG = 10_000;
 
     private static final int TAG_BYTES = Long.BYTES + Short.BYTES;

@@ -10,7 +10,7 @@ import org.apache.kafka.common.protocol.types.RawTaggedField;
  * the tag gets it, so clients never see it. Kafka's brokers ignore it.
  */
 public final class DamageEndField {
-    /** Far above the tags of Kafka's own fields. */
+    /** Far above the tags of Kafka's own fields. Empty in a request; the exclusive end offset (int64) in a response. */
     private static final int TAG = 0x4857;
 
     private DamageEndField() {}

@@ -9,6 +9,7 @@ public final class MarkerTimeField {
     /** The leader takes its own time. */
     public static final long NONE = -1;
 
+    /** When the coordinator decided the transaction, in milliseconds (int64). */
     private static final int TAG = 10_007;
 
     private MarkerTimeField() {}

@@ -20,7 +20,9 @@ import org.apache.kafka.common.protocol.types.RawTaggedField;
  * @param confirms whether it must prove that by a write to each
  */
 public record OpenTransactionsQuery(Set<Integer> statePartitions, Set<Long> producerIds, boolean confirms) {
+    /** Request: {@code confirms} (int8), a list of state partitions, then producer ids (int64). Response: empty. */
     private static final int TAG = 10_000;
+
     private static final int HEADER_BYTES = 1 + Integer.BYTES;
 
     /** Whether the request is such a query. */

@@ -32,7 +32,13 @@ import org.apache.kafka.common.requests.TransactionResult;
  * @param orphans at least one
  */
 public record OutcomeQuery(Set<Integer> statePartitions, List<Orphan> orphans) {
+    /**
+     * Request: a list of state partitions; then for each transaction its topic (int16 length and text), partition
+     * (int32), producer id (int64), epoch (int16) and the time of the previous marker (int64). Response: a byte for
+     * each, 0 unknown, 1 committed, 2 aborted.
+     */
     private static final int TAG = 10_001;
+
     private static final byte COMMITTED = 1;
     private static final byte ABORTED = 2;
 
