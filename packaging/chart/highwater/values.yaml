@@ -23,7 +23,7 @@ image:
 # address of HTTP. Passwords belong in env.
 settings: {}
 # The text of a file of "highwater apply": --set-file apply=FILE. A pod is ready only when the cluster has its topics,
-# ACLs and quotas. Pods create each of them once, and change nothing that exists.
+# ACLs and quotas. Pods create each of them once, and change nothing that exists. A change restarts the pods.
 apply: ""
 # More variables of the container, such as KAFKA_OPTS.
 env: []
@@ -33,7 +33,7 @@ storage:
   # By default the cluster's default class.
   className: ""
 
-# The max heap is a third of the memory limit.
+# The max heap is a third of the memory limit. Change the memory request and the memory limit together.
 resources:
   requests:
     cpu: 500m
