@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,23 +33,27 @@ final class QueueAndTier {
     /** The share group releases the records with this value, and accepts the others. */
     static final String UNFINISHED = "unfinished";
 
+    static final Map<String, String> SHARE_SETTINGS = Map.of(
+            "share.coordinator.state.topic.replication.factor", "1",
+            "share.coordinator.state.topic.min.isr", "1",
+            "share.coordinator.state.topic.num.partitions", "1",
+            "group.share.heartbeat.interval.ms", "500",
+            "group.share.min.heartbeat.interval.ms", "500");
+
     private static final String GROUP = "workers";
     private static final List<String> VALUES = List.of("done", UNFINISHED, "done too");
 
     private QueueAndTier() {}
 
     static Map<String, String> settings(Path store) {
-        return Map.of(
+        Map<String, String> settings = new HashMap<>(SHARE_SETTINGS);
+        settings.putAll(Map.of(
                 "highwater.tiered.store", store.toUri().toString(),
                 "remote.log.manager.task.interval.ms", "200",
                 "rlmm.config.remote.log.metadata.topic.num.partitions", "1",
                 "log.initial.task.delay.ms", "100",
-                "log.retention.check.interval.ms", "200",
-                "share.coordinator.state.topic.replication.factor", "1",
-                "share.coordinator.state.topic.min.isr", "1",
-                "share.coordinator.state.topic.num.partitions", "1",
-                "group.share.heartbeat.interval.ms", "500",
-                "group.share.min.heartbeat.interval.ms", "500");
+                "log.retention.check.interval.ms", "200"));
+        return settings;
     }
 
     static void unpackStore(Release release, String end, Path store) throws IOException {

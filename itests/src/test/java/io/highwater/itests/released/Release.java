@@ -39,6 +39,13 @@ record Release(String name) {
                 .toList();
     }
 
+    /** Those from 0.10 on, with {@link StoredPositions} and an {@link UnfinishedFactorChange}. */
+    static List<Release> withJobs() throws IOException {
+        return all().stream()
+                .filter(release -> release.has(StoredPositions.DATA))
+                .toList();
+    }
+
     /** Whether its data have an {@link UnfinishedDrain}, as from 0.4 on. */
     boolean hasDrain() throws IOException {
         return Files.readAllLines(file("stopped.txt")).stream().anyMatch(line -> line.startsWith("move "));

@@ -62,6 +62,14 @@ class ReleaseRecorder {
         SeveralDirectories.record(Build.at(home()), release, directory);
     }
 
+    @Test
+    void recordJobs() throws Exception {
+        Release release = new Release(home().getFileName().toString());
+        Files.createDirectories(release.file(""));
+        StoredPositions.record(Build.at(home()), release, Files.createDirectory(directory.resolve("positions")));
+        UnfinishedFactorChange.record(Build.at(home()), release, directory);
+    }
+
     private static Path home() throws IOException {
         return Path.of(Objects.requireNonNull(
                         System.getProperty("highwater.release"), "-Dhighwater.release must name a built checkout"))

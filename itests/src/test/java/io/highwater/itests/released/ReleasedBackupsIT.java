@@ -82,17 +82,19 @@ class ReleasedBackupsIT {
             }
             String address = cluster.startFirst(Map.of()).address();
 
+            List<String> recorded = Files.readAllLines(release.file(StoredBackups.CONTENT));
+            // From 0.10 on, a restore suspends compaction too.
+            String lag = ".lag.ms " + Suspension.valueOf("min.compaction.lag.ms");
+            boolean hasLags = recorded.stream().anyMatch(line -> line.contains(lag));
             assertThat(StoredContent.of(address))
                     .filteredOn(line -> !line.contains(RestoredCluster.SUSPENDED_PREFIX))
-                    // From 0.10 on, a restore suspends compaction too.
-                    .filteredOn(line -> !line.contains(".lag.ms " + Suspension.valueOf("min.compaction.lag.ms")))
-                    .containsExactlyInAnyOrderElementsOf(
-                            Files.readAllLines(release.file(StoredBackups.CONTENT)).stream()
-                                    .filter(line -> !line.contains(RestoredCluster.SUSPENDED_PREFIX))
-                                    .toList());
+                    .filteredOn(line -> hasLags || !line.contains(lag))
+                    .containsExactlyInAnyOrderElementsOf(recorded.stream()
+                            .filter(line -> !line.contains(RestoredCluster.SUSPENDED_PREFIX))
+                            .toList());
             assertThat(Clients.readCommittedValues(address, "transfers")).containsExactly("committed-1", "committed-2");
             // From 0.6 on, the restored topics themselves say what is to be switched on again.
-            boolean needsBackup = !Release.withPowerLoss().contains(release);
+            boolean needsBackup = !release.has(PowerLoss.DATA) && !release.has(StoredBackups.MARKED);
             CommandRun finish = needsBackup
                     ? CommandRun.of("restore", id, "--finish", "--json", "-c", file, "--bootstrap-server", address)
                     : CommandRun.of("restore", "--finish", "--json", "--bootstrap-server", address);

@@ -38,6 +38,8 @@ final class RunningSurface {
             "/api/groups",
             "/api/transactions",
             "/api/lint",
+            "/api/cluster?filter=ord&sort=-health",
+            "/api/groups?filter=readers&topic=orders&sort=name",
             "/api/step");
 
     /** A parameter that is no longer read is no longer refused. */
@@ -45,6 +47,10 @@ final class RunningSurface {
             "topics/none",
             "topics/orders?from=x",
             "partitions/orders/9",
+            "cluster?sort=x",
+            "usage?sort=x",
+            "groups?sort=x",
+            "lint?limit=x",
             "events?partition=x",
             "events?broker=x",
             "events?kind=x",
@@ -53,8 +59,8 @@ final class RunningSurface {
             "isr-changes?partition=x",
             "isr-changes?broker=x");
 
-    private static final List<String> REFUSED_SEARCHES =
-            List.of("from=x", "from=offset&at=x", "from=time&at=x", "partitions=x", "in=x", "limit=x", "cursor=x");
+    private static final List<String> REFUSED_SEARCHES = List.of(
+            "from=x", "from=offset&at=x", "from=time&at=x", "partitions=x", "in=x", "limit=x", "cursor=x", "topicId=x");
 
     private static final List<String> REFUSED_FORMS_AND_TIMES =
             List.of("?as=x", "?as=shown&case=x", "?from=time&since=x", "?until=x", "?until=now&zone=x", "/0/0?part=x");
@@ -185,6 +191,7 @@ final class RunningSurface {
         await(PARTITION, "\"reason\":\"");
         await("/metrics", "highwater_consumergroup_lag_seconds{");
         await("/metrics", "highwater_durability_lint_findings{");
+        await("/api/history", "\"values\"");
         readAll();
         http.stream(
                 leader.http("/api/live?partitions=orders-0&events=1&cluster=1&groups=1&hz=10"),

@@ -25,7 +25,7 @@ final class SettingsFiles {
     private static final String OF_FEATURES =
             "(?!highwater\\.).*(share\\.|streams\\.|remote\\.|metric|telemetry|deadletter).*"
                     + "|highwater\\.(balance|disk|group|http\\.(login|records)|produce)\\..*|leader\\.imbalance\\..*"
-                    + "|highwater\\.backup\\.(keep|bytes.*)";
+                    + "|highwater\\.backup\\.(keep|bytes.*)|highwater\\.(schema|transaction)\\..*";
 
     private static final Map<String, Function<Setting, @Nullable String>> VALUES = Map.of(
             "negative", setting -> isNumber(setting) ? "-1" : null,
