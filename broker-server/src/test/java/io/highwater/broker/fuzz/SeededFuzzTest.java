@@ -15,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A short round of each target, without Jazzer. {@code -Dseed=N} gives other inputs. */
+@Tag("gate")
 class SeededFuzzTest {
     private final SilentLog silence = new SilentLog();
 

@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("long")
 @Tag("portable")
+@Tag("gate")
 class LeadershipSimulationTest {
     private static final int PARTITIONS = 3;
     private static final int GROUPS = 12;

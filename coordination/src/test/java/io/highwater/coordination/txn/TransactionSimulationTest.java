@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
+@Tag("gate")
 class TransactionSimulationTest {
     private static final int SEEDS = Integer.getInteger("seeds", 50);
 

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("long")
+@Tag("gate")
 class RedriveIT {
     private static final AtomicInteger TOPICS = new AtomicInteger();
     private static StoredTopics topics;

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** {@code apply} on three brokers, where everybody may do what no ACL is about. */
 @NullUnmarked
 @Tag("long")
+@Tag("gate")
 class ApplyIT {
     private static final String LOGIN =
             "org.apache.kafka.common.security.plain.PlainLoginModule required username=\"%s\" password=\"p\" %s;";

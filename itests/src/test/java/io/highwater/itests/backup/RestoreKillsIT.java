@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * kill would leave.
  */
 @Tag("long")
+@Tag("gate")
 class RestoreKillsIT {
     private static final String MARK = "restore-not-finished";
 

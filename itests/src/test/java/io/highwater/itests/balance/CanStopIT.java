@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /** After each yes of {@code can-stop}, the node stops and all partitions are written. Node 1 is only asked. */
 @Tag("long")
+@Tag("gate")
 class CanStopIT {
     private static final List<List<Integer>> REPLICAS = List.of(List.of(2, 3, 4), List.of(3, 4, 2), List.of(4, 2, 3));
 

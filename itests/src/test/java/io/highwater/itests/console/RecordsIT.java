@@ -42,6 +42,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** {@code /api/records}: what it shows, and to whom. */
 @Tag("long")
 @Tag("portable")
+@Tag("gate")
 class RecordsIT {
     private static final String PLAIN = "org.apache.kafka.common.security.plain.PlainLoginModule required";
     private static final String TOKEN = "a-token-for-this-test";

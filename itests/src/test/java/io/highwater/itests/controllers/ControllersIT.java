@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Test;
         config = {"leader.imbalance.check.interval.seconds=1", "broker.session.timeout.ms=4000"})
 @Tag("long")
 @Tag("portable")
+@Tag("gate")
 class ControllersIT {
     private static final String FEATURE = "transaction.version";
 

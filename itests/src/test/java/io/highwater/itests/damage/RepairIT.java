@@ -43,6 +43,7 @@ import org.junit.jupiter.api.Test;
 
 /** Damage that no single replica can repair. Each test has its own topic, with one record in each batch. */
 @Tag("long")
+@Tag("gate")
 class RepairIT {
     private static final int RECORDS = 20;
     private static final Pattern COMMAND = Pattern.compile("--add-config '(\\S+)=\\[(\\S+)]'");

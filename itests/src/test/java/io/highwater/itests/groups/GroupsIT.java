@@ -53,6 +53,7 @@ import org.junit.jupiter.params.provider.EnumSource;
         })
 @Tag("long")
 @Tag("portable")
+@Tag("gate")
 class GroupsIT {
     private final HighwaterTestCluster cluster;
     private String topic = "";

@@ -45,6 +45,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The plugins of {@code metric.reporters} and {@code client.quota.callback.class}, in a running node. */
 @Tag("long")
 @Tag("portable")
+@Tag("gate")
 class KafkaPluginsIT {
     private static final MBeanServer JMX = ManagementFactory.getPlatformMBeanServer();
     private static final Set<String> CALLS = ConcurrentHashMap.newKeySet();

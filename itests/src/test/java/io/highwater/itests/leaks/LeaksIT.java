@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @EnabledOnOs(OS.LINUX)
 @Tag("long")
+@Tag("gate")
 class LeaksIT {
     /** A topic that all tenants write to. It also keeps the connections between the brokers open. */
     static final String LASTING = "lasting";

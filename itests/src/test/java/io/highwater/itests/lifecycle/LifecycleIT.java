@@ -122,6 +122,7 @@ class LifecycleIT {
     }
 
     @Test
+    @Tag("gate")
     void theRecordsOfARecreatedTopicAreKeptAfterAKill() {
         assertThat(KnownHistories.recreatedTopicAndKill().run()).isNull();
     }
@@ -132,6 +133,7 @@ class LifecycleIT {
     }
 
     @Test
+    @Tag("gate")
     void aReplicaThatWasAwayBringsNoDeletedRecordsBack() {
         assertThat(KnownHistories.awayUntilTombstonesExpire().run()).isNull();
     }

@@ -40,6 +40,7 @@ import org.junit.jupiter.api.Test;
             "auto.create.topics.enable=true"
         })
 @Tag("long")
+@Tag("gate")
 class StateLimitIT {
     private static final String LIMIT = "highwater.state.max.bytes";
     private static final String TOPIC = "orders";

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The manual's program that embeds a broker compiles, and runs in a JVM of its own, which must end by itself. */
 @Tag("long")
+@Tag("gate")
 class EmbeddingExampleIT {
     @Test
     void theProgramStoresARecordAndKeepsItForTheNextRun(@TempDir Path directory) throws Exception {

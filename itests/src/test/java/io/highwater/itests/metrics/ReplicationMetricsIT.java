@@ -26,6 +26,7 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.TestInfo;
             "highwater.controller.disconnect.grace.ms=-1",
             "replica.lag.time.max.ms=120000"
         })
+@Tag("gate")
 class ReplicationMetricsIT {
     private static final int LEADER = 1;
     private static final int SLOW = 3;

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Clients read from the data directory of a release what they read from that release, and continue there. */
 @Tag("long")
+@Tag("gate")
 class ReleasedDataIT {
     @TempDir
     Path store;

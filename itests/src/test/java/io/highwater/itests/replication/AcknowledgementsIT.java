@@ -30,6 +30,7 @@ import org.apache.kafka.common.requests.InitProducerIdRequest;
 import org.apache.kafka.common.requests.InitProducerIdResponse;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
@@ -45,6 +46,7 @@ import org.junit.jupiter.api.TestInfo;
             // The active controller stays the same, also if this process is paused for some seconds.
             "controller.quorum.fetch.timeout.ms=30000"
         })
+@Tag("gate")
 class AcknowledgementsIT {
 
     private final HighwaterTestCluster cluster;

@@ -41,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A share group over TLS and with ACLs. Each broker leads a partition, so states and dead letters travel. */
 @Tag("long")
+@Tag("gate")
 class SecuredShareGroupsIT {
     private static final String GROUP = "workers";
     private static final String JOBS = "jobs";

@@ -50,6 +50,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("long")
 @Tag("portable")
+@Tag("gate")
 class ShareRequestsIT {
     private BrokerProcess kafka;
     private HighwaterTestCluster highwater;

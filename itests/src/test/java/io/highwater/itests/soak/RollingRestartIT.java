@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** See {@link RollingRestart}. {@link DefaultSettingsIT} has another one. */
+@Tag("gate")
 class RollingRestartIT {
     private static final int MEASURED_RATE = 1_000;
     private static final long LONGEST_MS = 1_000;

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A broker with several log directories continues when one of them fails. */
 @Tag("long")
+@Tag("gate")
 class DirectoriesIT {
     @Test
     @Tag("portable")

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Streams groups (KIP-1071) with Kafka's tool, and on the wire. */
 @Tag("long")
+@Tag("gate")
 class StreamsGroupsIT {
     private static final String TOOL = "org.apache.kafka.tools.streams.StreamsGroupCommand";
     private static final String GROUP = CountingGroup.NAME;

@@ -43,6 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What clients and operators see of tiered storage. */
 @Tag("long")
+@Tag("gate")
 class TieredStorageIT {
     private static final long FIRST_MS = System.currentTimeMillis() - 3_600_000;
     private static final Map<String, String> SMALL_BATCHES = Map.of("batch.size", "700");

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.TestInfo;
         config = {"transaction.state.log.num.partitions=3", "offsets.topic.num.partitions=3"})
 @Tag("long")
 @Tag("portable")
+@Tag("gate")
 class TransactionsIT {
     private final HighwaterTestCluster cluster;
     private String topic = "";

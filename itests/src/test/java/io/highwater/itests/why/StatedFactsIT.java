@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
         config = {"highwater.http.port=0", "offsets.topic.num.partitions=1", "transaction.state.log.num.partitions=1"})
 @Tag("long")
 @Tag("portable")
+@Tag("gate")
 class StatedFactsIT {
     private final HighwaterTestCluster cluster;
     private final Admin admin;

@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** One fault in each kind of file of a stopped log. A start loses no good batch, serves no bad one, and agrees with {@code verify}. */
 @Tag("long")
+@Tag("gate")
 class DamageSweepTest {
     private static final long END = StoppedLog.END;
 

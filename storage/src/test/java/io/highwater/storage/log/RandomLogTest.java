@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Does random operations on a log and on a {@link LogModel}, and compares them after each one. {@code -Dseed=N} runs
  * one seed.
  */
+@Tag("gate")
 class RandomLogTest {
     private static final int STEPS = 400;
 

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Compares random batches, duplicates, gaps, markers and restarts with a model that keeps the whole history. */
+@Tag("gate")
 class ProducerStatesModelTest {
     private static final long DAY_MS = 86_400_000;
     private static final int STEPS = 3000;

@@ -20,6 +20,7 @@ import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -69,6 +70,7 @@ class LiveViewIT {
                 "broker.session.timeout.ms=3600000",
                 "highwater.controller.disconnect.grace.ms=-1"
             })
+    @Tag("gate")
     void aPausedFollowerStopsTheHighWatermarkUntilItResumes() {
         try (LiveViewPage live = LiveViewPage.open(browser, cluster.broker(1));
                 Writer writer = new Writer(cluster)) {

@@ -19,12 +19,14 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The tables of topics and groups, and the pages that they lead to. */
 @ExtendWith(Chromium.class)
 @HighwaterCluster(config = "highwater.http.port=0")
+@Tag("gate")
 class OverviewPageIT {
     private static final String GROUP = "slow <b>%/?#";
 

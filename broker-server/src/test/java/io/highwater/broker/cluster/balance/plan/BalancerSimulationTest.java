@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
  */
 @NullUnmarked
 @Tag("long")
+@Tag("gate")
 class BalancerSimulationTest {
     private static final int STEPS_WITH_FAULTS = 40;
 
