@@ -1,7 +1,7 @@
 #!/bin/sh
 # Runs the Maven that .mvn/wrapper/maven-wrapper.properties names, and downloads it on first use. A JDK is enough.
 #
-#   JAVA_HOME                     the JDK to use, 17 or later (default: java on the PATH)
+#   JAVA_HOME                     the JDK to use, 25 or later (default: java on the PATH)
 #   MAVEN_USER_HOME               Maven is kept in wrapper/dists of this folder (default: ~/.m2)
 #   MVNW_REPOURL                  a repository to download Maven from, instead of Maven Central
 #   MVNW_USERNAME, MVNW_PASSWORD  the login for it
@@ -30,9 +30,9 @@ maven=${MAVEN_USER_HOME:-$default_home}/wrapper/dists/$(basename "$url" -bin.zip
 
 install_maven() {
     java=${JAVA_HOME:+$JAVA_HOME/bin/}java
-    command -v "$java" > /dev/null || die "$java is not found: install a JDK 17 or later, or set JAVA_HOME to one"
+    command -v "$java" > /dev/null || die "$java is not found: install a JDK 25 or later, or set JAVA_HOME to one"
     version=$("$java" --list-modules 2> /dev/null | sed -n 's/^jdk\.compiler@\([0-9]*\).*/\1/p')
-    [ "${version:-0}" -ge 17 ] || die "$java is not a JDK 17 or later: install one, or set JAVA_HOME to one"
+    [ "${version:-0}" -ge 25 ] || die "$java is not a JDK 25 or later: install one, or set JAVA_HOME to one"
     set -- -XX:TieredStopAtLevel=1 -Djdk.http.auth.tunneling.disabledSchemes= # or Java sends no password to a proxy
     for option in ${MAVEN_OPTS:-}; do
         case $option in -D*) set -- "$@" "$option" ;; esac # proxies and trust stores

@@ -19,7 +19,7 @@ if exist "%hw_maven%\bin\mvn.cmd" goto run
 
 set "hw_java=java"
 if defined JAVA_HOME set "hw_java=%JAVA_HOME%\bin\java.exe"
-"%hw_java%" -m jdk.compiler/com.sun.tools.javac.Main --release 17 --version >nul 2>&1
+"%hw_java%" -m jdk.compiler/com.sun.tools.javac.Main --release 25 --version >nul 2>&1
 if not "%ERRORLEVEL%"=="0" goto no_jdk
 if not defined MVNW_REPOURL goto install
 set "hw_repository=%MVNW_REPOURL%"
@@ -39,5 +39,5 @@ echo mvnw: maven-wrapper.properties must set distributionUrl and distributionSha
 exit /b 1
 
 :no_jdk
-echo mvnw: "%hw_java%" is not a JDK 17 or later: install one, or set JAVA_HOME to one 1>&2
+echo mvnw: "%hw_java%" is not a JDK 25 or later: install one, or set JAVA_HOME to one 1>&2
 exit /b 1

@@ -7,9 +7,8 @@ setlocal DisableDelayedExpansion
 for %%a in ("%~dp0..") do set "hw_home=%%~fa"
 set "hw_java=java"
 if defined JAVA_HOME set "hw_java=%JAVA_HOME%\bin\java.exe"
-rem Java 17 is the first to know this option.
-set "hw_options=--enable-native-access=ALL-UNNAMED"
-"%hw_java%" %hw_options% -version >nul 2>&1
+rem Java 25 is the first to accept this option.
+"%hw_java%" -XX:-UseCompactObjectHeaders -version >nul 2>&1
 if not "%ERRORLEVEL%"=="0" goto no_java
 
 set "hw_first=x%~1"
@@ -28,14 +27,9 @@ if defined HIGHWATER_HEAP set "hw_heap=%HIGHWATER_HEAP%"
 set "hw_jars=%hw_dist%\lib\*"
 if defined hw_tools set "hw_jars=%hw_jars%;%hw_home%\console\target\tools\lib\*"
 if defined CLASSPATH set "hw_jars=%hw_jars%;%CLASSPATH%"
-rem The script highwater has the reasons for these options.
-set "hw_options=%hw_options% -Xmx%hw_heap% -XX:+ExitOnOutOfMemoryError -XX:+ExplicitGCInvokesConcurrent"
-set "hw_options=%hw_options% --add-opens=java.base/java.nio=ALL-UNNAMED -Dio.netty.tryReflectionSetAccessible=true"
-set "hw_options=%hw_options% -Dio.netty.allocator.type=pooled -Dio.netty.jfr.enabled=false -Dio.netty.leakDetection.level=disabled"
-set "hw_options=%hw_options% -Dsun.misc.unsafe.memory.access=allow -Dhighwater.logging=true -Djdk.console=java.base"
-"%hw_java%" %hw_options% "-Dhighwater.plugins=%hw_home%\libs" "-Dhighwater.command=%~0" "-Dhighwater.tools=%hw_home%\bin\commands.txt" -cp "%hw_jars%;%hw_home%\libs\*" %KAFKA_HEAP_OPTS% %KAFKA_OPTS% %JAVA_OPTS% io.highwater.broker.boot.HighwaterMain %*
+"%hw_java%" "@%hw_home%\bin\jvm.options" -Xmx%hw_heap% "-Dhighwater.plugins=%hw_home%\libs" "-Dhighwater.command=%~0" "-Dhighwater.tools=%hw_home%\bin\commands.txt" -cp "%hw_jars%;%hw_home%\libs\*" %KAFKA_HEAP_OPTS% %KAFKA_OPTS% %JAVA_OPTS% io.highwater.broker.boot.HighwaterMain %*
 exit /b %ERRORLEVEL%
 
 :no_java
-echo highwater: "%hw_java%" is not Java 17 or later: set JAVA_HOME, or put java on the PATH 1>&2
+echo highwater: "%hw_java%" is not Java 25 or later: set JAVA_HOME, or put java on the PATH 1>&2
 exit /b 1

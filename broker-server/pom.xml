@@ -50,7 +50,7 @@
       <groupId>io.vertx</groupId>
       <artifactId>vertx-core</artifactId>
       <exclusions>
-        <!-- A profile of Vert.x adds Jackson 3 if the build runs on JDK 21 or later. -->
+        <!-- A profile of Vert.x adds Jackson 3. -->
         <exclusion>
           <groupId>tools.jackson.core</groupId>
           <artifactId>*</artifactId>

@@ -6,7 +6,7 @@
 # The data stay in volumes until `down -v`.
 # Grafana http://127.0.0.1:3000, Prometheus http://127.0.0.1:9090, live view http://127.0.0.1:9404, clients 127.0.0.1:19092,127.0.0.1:29092,127.0.0.1:39092.
 x-java: &java
-  image: eclipse-temurin:17-jre
+  image: eclipse-temurin:25-jre
   working_dir: /tmp
   stop_grace_period: 60s
 

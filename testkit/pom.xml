@@ -44,4 +44,16 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <resources>
+      <resource><directory>src/main/resources</directory></resource>
+      <resource>
+        <!-- For ChildCommand. -->
+        <directory>../bin</directory>
+        <includes><include>jvm.options</include></includes>
+        <targetPath>io/highwater/testkit</targetPath>
+      </resource>
+    </resources>
+  </build>
 </project>

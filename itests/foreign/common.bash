@@ -71,16 +71,6 @@ need() { # COMMAND PACKAGE...
     DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends "$@" >&2
 }
 
-# Prints the path of a Java that is version 25 or later.
-java25() {
-    local directory version
-    for directory in "${JAVA25_HOME:-}" "${JAVA_HOME:-}" /usr/lib/jvm/*; do
-        version=$(sed -n 's/^JAVA_VERSION="\([0-9]*\).*/\1/p' "$directory/release" 2> /dev/null || true)
-        if [ "${version:-0}" -ge 25 ]; then echo "$directory/bin/java"; return; fi
-    done
-    fail 'Java 25 is missing: set JAVA25_HOME'
-}
-
 # Compiles a Java program, and prints the class path to run it.
 compiled() { # FILE DIRECTORY_OF_JARS
     javac -parameters -proc:none -nowarn -d "$work/classes" -cp "$2/*" "$1" >&2

@@ -1,8 +1,8 @@
 # Makes the same image as packaging/image/build, which does the work here too. It has no labels for version, revision
 # and source, and the first health checks come later, because Podman 4 does not know --start-interval.
 #   docker build -f packaging/image/Dockerfile -t highwater/highwater .
-FROM debian:12 AS build
-RUN apt-get update && apt-get install -y --no-install-recommends ca-certificates openjdk-17-jdk-headless
+FROM debian:13 AS build
+RUN apt-get update && apt-get install -y --no-install-recommends ca-certificates openjdk-25-jdk-headless
 COPY . /highwater
 RUN /highwater/packaging/image/build /image
 

@@ -3,7 +3,6 @@ program='Apicurio Registry 3.3.3'
 checks='3 schemas, one with 2 versions, are there after a restart'
 
 prepare() {
-    java25=$(java25)
     archive=$(artifact io.apicurio:apicurio-registry-app:3.3.3:tar.gz:all)
 }
 
@@ -22,7 +21,7 @@ check() {
 }
 
 start_registry() {
-    start registry "$java25" "${java_options[@]}" -Dapicurio.storage.kind=kafkasql \
+    start registry "${java[@]}" -Dapicurio.storage.kind=kafkasql \
         "-Dapicurio.kafkasql.bootstrap.servers=$servers" \
         -Dquarkus.http.host=127.0.0.1 "-Dquarkus.http.port=$port" \
         -Dquarkus.management.host=127.0.0.1 "-Dquarkus.management.port=$((port + 1))" \

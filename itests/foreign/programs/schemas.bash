@@ -4,7 +4,6 @@ program='confluent-kafka 2.14 with Apicurio Registry 3.3.3'
 checks='highwater consume decodes Avro, Protobuf and JSON Schema to the same values as that library'
 
 prepare() {
-    java25=$(java25)
     archive=$(artifact io.apicurio:apicurio-registry-app:3.3.3:tar.gz:all)
     need protoc protobuf-compiler
     python=${PYTHON:-$cache/serializers/bin/python}
@@ -18,7 +17,7 @@ prepare() {
 check() {
     mkdir "$work/registry"
     tar -xzf "$archive" -C "$work/registry"
-    start registry "$java25" "${java_options[@]}" -Dquarkus.http.host=127.0.0.1 "-Dquarkus.http.port=$port" \
+    start registry "${java[@]}" -Dquarkus.http.host=127.0.0.1 "-Dquarkus.http.port=$port" \
         -Dquarkus.management.host=127.0.0.1 "-Dquarkus.management.port=$((port + 1))" \
         -jar "$(find "$work/registry" -name quarkus-run.jar)"
     await curl -sf "http://127.0.0.1:$((port + 1))/health/ready"

@@ -2,11 +2,14 @@ package io.highwater.testkit;
 
 import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.CodeSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.regex.Pattern;
 
 /** The command line of the {@link ChildJvm}. */
@@ -14,14 +17,13 @@ final class ChildCommand {
     /** The kit's own classes need no verification, and a test ends before optimised code would pay. */
     private static final List<String> OPTIONS = List.of(
             "-XX:+IgnoreUnrecognizedVMOptions",
-            "-XX:+UnlockDiagnosticVMOptions",
             "-XX:-BytecodeVerificationRemote",
             "-XX:TieredStopAtLevel=1",
             "-XX:+UseSerialGC",
-            "-XX:MetaspaceSize=128m",
-            "-XX:+ExitOnOutOfMemoryError",
-            "--enable-native-access=ALL-UNNAMED",
-            "-Dfile.encoding=UTF-8");
+            "-XX:MetaspaceSize=128m");
+
+    /** Begins the part of {@code bin/jvm.options} that the child does not get. */
+    private static final String ONLY_FOR_LAUNCHERS = "# ---- only for the launchers";
 
     /** System properties of the test that also concern its brokers. */
     private static final Pattern PASSED_ON =
@@ -39,10 +41,8 @@ final class ChildCommand {
     static ProcessBuilder of(Path directory) throws IOException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(sharedOptions());
         command.addAll(OPTIONS);
-        if (Runtime.version().feature() >= 24) {
-            command.add("--sun-misc-unsafe-memory-access=allow");
-        }
         // Not in the child's directory: Windows cannot delete a library that is loaded.
         for (String codec : List.of("-Dorg.xerial.snappy.tempdir=", "-DZstdTempFolder=")) {
             command.add(codec + System.getProperty("java.io.tmpdir"));
@@ -57,6 +57,16 @@ final class ChildCommand {
         ProcessBuilder builder = new ProcessBuilder(command);
         builder.environment().keySet().removeAll(NOT_INHERITED);
         return builder;
+    }
+
+    private static List<String> sharedOptions() throws IOException {
+        try (InputStream file = Objects.requireNonNull(ChildCommand.class.getResourceAsStream("jvm.options"))) {
+            return new String(file.readAllBytes(), StandardCharsets.UTF_8)
+                    .lines()
+                    .takeWhile(line -> !line.startsWith(ONLY_FOR_LAUNCHERS))
+                    .filter(line -> line.startsWith("-"))
+                    .toList();
+        }
     }
 
     private static String classPath() throws IOException {

@@ -51,7 +51,7 @@ public final class Broker {
     /** Max time that a stop waits for the response to this broker's registration. */
     private static final long REGISTRATION_WAIT_MS = 2_000;
 
-    /** From Java 22 on, zstd needs half a second to load. That should delay neither a start nor a later request. */
+    /** The codec zstd needs half a second to load. That should delay neither a start nor a later request. */
     private static final long CODECS_AFTER_MS = 5_000;
 
     private final BrokerConfig config;

@@ -18,7 +18,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
  * {@code highwater train}: starts a broker in a temporary directory, writes and reads a record, and stops. The launcher
- * runs this once to create the class archive or the AOT cache for later starts.
+ * runs this once to create the class archive for later starts.
  */
 final class TrainCommand extends Command {
     private static final Duration TIMEOUT = Duration.ofMinutes(2); // it also runs in an emulator

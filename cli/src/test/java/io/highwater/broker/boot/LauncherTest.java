@@ -23,9 +23,10 @@ class LauncherTest {
 
     /** A JVM that refuses {@code -Xtypo}, whose training fails with {@code -Dfails}, and otherwise writes an archive. */
     private static final String TRAINING = """
-        echo 1 > built; dist=$PWD; java_in_use=17; jvm=(fake_java); unset HIGHWATER_CACHE
+        echo 1 > built; dist=$PWD; java_in_use=25; jvm=(fake_java); unset HIGHWATER_CACHE
         fake_java() {
-            case $* in *-Xtypo* | *-Dfails*train) return 1 ;; *train) echo classes > "${1#*=}" ;; esac
+            case $* in *-Xtypo* | *-Dfails*train) return 1 ;; esac
+            for word; do case $word in -XX:AOTC*=*) echo "${content:-classes}" > "${word#*=}" ;; esac; done
         }
         """;
 
@@ -38,22 +39,20 @@ class LauncherTest {
         Files.writeString(java, """
             #!/bin/sh
             echo 'Picked up JAVA_TOOL_OPTIONS: -Dname="a b"' >&2
-            echo 'openjdk version "21.0.9" 2026-10-17' >&2
+            echo 'openjdk version "25.0.9" 2026-10-17' >&2
             """);
         Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwxr-xr-x"));
 
-        assertThat(bash("java=$PWD/java; major_version \"$(about_java)\"")).isEqualTo("21");
+        assertThat(bash("java=$PWD/java; major_version \"$(about_java)\"")).isEqualTo("25");
     }
 
     @Test
     void aNewBuildGetsANewClassArchive() throws Exception {
-        String use = "dist=$PWD; java_in_use=%s; train() { touch \"${1#*=}\"; }; jvm=(train); use_archive; ";
+        bash(TRAINING + "use_archive; java_in_use=26; jvm=(fake_java); use_archive");
+        assertThat(bash("ls *.aot | wc -l")).isEqualTo("2");
+        bash(TRAINING + "echo 2 > built; use_archive");
 
-        bash("echo 1 > built; " + use.formatted(17) + use.formatted(21));
-        assertThat(bash("ls *.jsa | wc -l")).isEqualTo("2");
-        bash("echo 2 > built; " + use.formatted(21));
-
-        assertThat(bash("ls *.jsa")).startsWith("classes-2-").doesNotContain("classes-1-");
+        assertThat(bash("ls *.aot")).startsWith("classes-2-").doesNotContain("classes-1-");
     }
 
     @ParameterizedTest
@@ -68,10 +67,10 @@ class LauncherTest {
                 ": > $a.sum"
             })
     void aDamagedClassArchiveIsMadeAgain(String damage) throws Exception {
-        bash(TRAINING + "use_archive; a=$(echo *.jsa); " + damage);
+        bash(TRAINING + "use_archive; a=$(echo *.aot); " + damage);
 
-        assertThat(bash(TRAINING + "use_archive; echo \"${jvm[*]}\"; cat *.jsa"))
-                .contains("making", "SharedArchiveFile")
+        assertThat(bash(TRAINING + "use_archive; echo \"${jvm[*]}\"; cat *.aot"))
+                .contains("making", "-XX:AOTCache=")
                 .endsWith("\nclasses");
         assertThat(bash(TRAINING + "use_archive")).isEmpty();
     }
@@ -95,7 +94,7 @@ class LauncherTest {
         bash("cd lib; " + change);
 
         assertThat(bash(TRAINING + "use_archive")).contains("making");
-        assertThat(bash("ls *.jsa")).hasLineCount(1);
+        assertThat(bash("ls *.aot")).hasLineCount(1);
     }
 
     @Test
@@ -104,7 +103,7 @@ class LauncherTest {
 
         assertThat(bash(TRAINING + "jvm+=(-Dfails); use_archive; echo \"${jvm[*]}\""))
                 .contains("is damaged", "starting without a class archive")
-                .doesNotContain("SharedArchiveFile");
+                .doesNotContain("-XX:AOTCache=");
     }
 
     @Test
@@ -112,20 +111,20 @@ class LauncherTest {
         String otherNodeComesBetween = """
             mv() {
                 unset -f mv; mv "$2" mine
-                (fake_java() { echo other classes > "${1#*=}"; }; use_archive)
+                (content=other; use_archive)
                 mv mine "$3"
             }
             """;
 
-        assertThat(bash(TRAINING + otherNodeComesBetween + "use_archive; echo \"${jvm[*]}\"; cat *.jsa"))
-                .contains("SharedArchiveFile")
+        assertThat(bash(TRAINING + otherNodeComesBetween + "use_archive; echo \"${jvm[*]}\"; cat *.aot"))
+                .contains("-XX:AOTCache=")
                 .endsWith("\nclasses");
     }
 
     @Test
     void onlyTheArchivesOfOtherBuildsAreDeleted() throws Exception {
         String[] others = {"classes-2026.csv", "classes-7-8.jsa.mine", "classes-app.jsa", "classes-7-8"};
-        bash("touch classes-7-8.jsa{,.log,.sum,.failed,.123} " + String.join(" ", others));
+        bash("touch classes-7-8.{aot,unlinked,jsa}{,.log,.sum,.failed,.123} " + String.join(" ", others));
 
         bash(TRAINING + "use_archive");
 
@@ -137,84 +136,41 @@ class LauncherTest {
         "25, start, A=1, aot",
         "26, cluster, JAVA_OPTS=-Dname=agent, aot",
         "25, start, CLASSPATH=plugin.jar, aot",
-        "21, start, A=1, jsa",
-        "25, tool, A=1, jsa",
-        "25, start, KAFKA_OPTS=-javaagent:exporter.jar, jsa",
-        "25, start, JAVA_TOOL_OPTIONS=-agentlib:jdwp, jsa",
-        "25, start, JAVA_OPTS=-Xshare:auto, jsa",
-        "25, start, JMX_PORT=9999, jsa",
-        "25, start, JAVA_OPTS=--add-opens=java.base/java.lang=ALL-UNNAMED, jsa",
-        "25, start, JAVA_OPTS=-XX:+UseZGC, jsa",
-        "25, start, HIGHWATER_HEAP=64m, jsa"
+        "25, tool, A=1, unlinked",
+        "25, start, KAFKA_OPTS=-javaagent:exporter.jar, unlinked",
+        "25, start, JAVA_TOOL_OPTIONS=-agentlib:jdwp, unlinked",
+        "25, start, JMX_PORT=9999, unlinked",
+        "25, start, JAVA_OPTS=--add-opens=java.base/java.lang=ALL-UNNAMED, unlinked",
+        "25, start, JAVA_OPTS=-XX:+UseZGC, unlinked",
+        "25, start, HIGHWATER_HEAP=64m, unlinked"
     })
-    void aNodeGetsAnAotCacheWhereTheJvmAcceptsOne(int java, String command, String variable, String kind)
+    void aNodeGetsLinkedClassesWhereTheJvmAcceptsThem(int java, String command, String variable, String kind)
             throws Exception {
         assertThat(bash(asJava(java) + "export " + variable + "; flags " + command + "; archive_path"))
                 .endsWith("." + kind);
     }
 
-    @Test
-    void aDamagedAotCacheIsMadeAgain() throws Exception {
-        String use = TRAINING + """
-            archive_kind=aot
-            fake_java() { for word; do case $word in -XX:AOTC*=*) echo classes > "${word#*=}" ;; esac; done; }
-            use_archive; echo "${jvm[*]}"; ls
-            """;
-        bash(use + "printf cla > \"$(archive_path)\"");
+    @ParameterizedTest
+    @CsvSource({"aot, +", "unlinked, -"})
+    void bothStepsOfATrainingKnowWhetherToLink(String kind, String sign) throws Exception {
+        String steps = bash("touch a.conf; archive_kind=" + kind + "; training=(echo); run_training a; ls");
 
-        assertThat(bash(use)).contains("is damaged", "making", "-XX:AOTCache=").doesNotContain(".conf");
+        assertThat(steps.lines()).hasSize(2).allMatch(step -> step.contains("-XX:" + sign + "AOTClassLinking"));
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "25, KAFKA_OPTS=-XX:MaxRAMFraction=2, true",
-        "25, JAVA_TOOL_OPTIONS=-XX:-UseBiasedLocking, true",
-        "25, KAFKA_OPTS=-XX:MaxRAMPercentage=50, false",
-        "25, KAFKA_OPTS=-XX:-G1UsePreventiveGC, true",
-        "25, KAFKA_OPTS=-Xnoagent, true",
-        "25, KAFKA_OPTS=-XX:+Typo, false",
-        "17, KAFKA_OPTS=-XX:MaxRAMFraction=2, false"
-    })
-    void anOptionThatJava25HasRemovedDoesNotStopANode(int java, String variable, boolean isIgnored) throws Exception {
-        String output = bash(asJava(java) + "export " + variable + "; flags start; echo \"${jvm[*]}\"");
-
-        assertThat(output.contains("no longer has")).isEqualTo(isIgnored);
-        assertThat(output.contains("-XX:+IgnoreUnrecognizedVMOptions")).isEqualTo(isIgnored);
-    }
-
-    /** With the Java of this test, so it proves most on Java 25. */
-    @ParameterizedTest
-    @ValueSource(strings = {"KAFKA_OPTS", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"})
-    void eachKindOfRemovedOptionIsNamedAndTheJvmStarts(String variable) throws Exception {
-        String options = "export " + variable + "='-Djava.security.manager=allow -XX:-UseBiasedLocking -XX:OldSize=8m"
-                + " -Xfuture -Xlog:biasedlocking --add-modules=jdk.random,java.sql,jdk.incubator.foreign"
-                + " --illegal-access=permit -Xverify:none'; java='" + System.getProperty("java.home") + "/bin/java'; ";
-
-        String output = bash(options + "given=$(user_options start);" + " forgive_removed_options 25 \"$(expanded \"$"
-                + variable + "\")\"; \"$java\" $given -version");
-
-        assertThat(output)
-                .contains(
-                        "manager=allow is ignored",
-                        "no longer has -XX:-UseBiasedLocking -XX:OldSize=8m -Xfuture:",
-                        "biasedlocking is ignored",
-                        "jdk.random is ignored",
-                        "jdk.incubator.foreign is ignored");
+    @ValueSource(strings = {"-Xshare:auto", "-XX:SharedArchiveFile=a", "-XX:DumpLoadedClassList=a", "-XX:AOTMode=off"})
+    void anOptionThatTheJvmRefusesBesideAnArchiveGetsNone(String option) throws Exception {
+        assertThat(bash(TRAINING + "jvm+=(" + option + "); use_archive; echo \"${jvm[*]}\""))
+                .isEqualTo("fake_java " + option);
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "25, =allow, manager=disallow",
-        "25, '', asks for a security manager",
-        "25, =default, asks for a security manager",
-        "24, =my.Manager, asks for a security manager",
-        "21, =default, @options]"
-    })
-    void aSecurityManagerIsNeverLeftOutInSilence(int java, String value, String printed) throws Exception {
-        Files.writeString(directory.resolve("options"), "-Djava.security.manager" + value);
-
-        assertThat(bash(asJava(java) + "KAFKA_OPTS=@options; (flags start; echo \"[${jvm[*]}]\") || true"))
-                .contains(printed);
+    @ValueSource(strings = {"flags start", "fresh() { false; }; prepare"})
+    void anOlderJavaGetsOneSentence(String command) throws Exception {
+        assertThat(bash(asJava(24) + "java=java; (" + command + "; echo started) || true"))
+                .isEqualTo("highwater: Java 25 or later is needed, but java is version 24:"
+                        + " install one, or set JAVA_HOME to one");
     }
 
     private static String asJava(int version) {
@@ -235,7 +191,7 @@ class LauncherTest {
         assertThat(bash(failing)).contains("starting without").doesNotContain("making");
         assertThat(bash("touch -t 202001010000 *.failed; " + failing)).contains("making");
         assertThat(bash(TRAINING + "use_archive; echo \"${jvm[*]}\"; ls"))
-                .contains("SharedArchiveFile")
+                .contains("-XX:AOTCache=")
                 .doesNotContain(".failed");
     }
 
@@ -319,10 +275,9 @@ class LauncherTest {
 
     @Test
     void toolsGetKafkaOptsWithoutTheAgentsOfTheBroker() throws Exception {
-        Files.writeString(directory.resolve("release"), "JAVA_VERSION=\"17\"\n");
-        bash(
-                "mkdir bin; echo 1 > built; cp \"$1\" \"$table\" bin; cp \"$home/packaging/kafka-tool\" bin/kafka-topics.sh;"
-                        + " printf '#!/bin/sh\\necho \"$@\"' > bin/java; chmod +x bin/*");
+        Files.writeString(directory.resolve("release"), "JAVA_VERSION=\"25\"\n");
+        bash("mkdir bin; echo 1 > built; cp \"$home\"/bin/* bin; cp \"$home/packaging/kafka-tool\" bin/kafka-topics.sh;"
+                + " printf '#!/bin/sh\\necho \"$@\"' > bin/java; chmod +x bin/*");
 
         String options =
                 bash("JAVA_HOME=$PWD KAFKA_OPTS='-Dlogin=jaas.conf -javaagent:exporter.jar' bin/kafka-topics.sh");
@@ -332,8 +287,8 @@ class LauncherTest {
 
     @Test
     void aCloneFetchesKafkasToolsOnceAndOnlyForATool() throws Exception {
-        Files.writeString(directory.resolve("release"), "JAVA_VERSION=\"17\"\n");
-        bash("mkdir bin console; cp \"$1\" \"$table\" bin; touch -t 202001010000 pom.xml console/pom.xml;"
+        Files.writeString(directory.resolve("release"), "JAVA_VERSION=\"25\"\n");
+        bash("mkdir bin console; cp \"$home\"/bin/* bin; touch -t 202001010000 pom.xml console/pom.xml;"
                 + " printf '#!/bin/sh\\necho \"$@\"' | tee mvnw > bin/java; chmod +x mvnw bin/*");
         String run =
                 "unset HIGHWATER_MVN; JAVA_HOME=$PWD; . bin/highwater; prepare() { :; }; use_archive() { :; }; run ";

@@ -12,14 +12,14 @@ record Installation(Path home) {
 
     static Installation in(Path directory) throws IOException {
         Path home = directory.toRealPath();
-        for (String script : List.of("bin/highwater", "bin/commands.txt", "packaging/image/run")) {
+        for (String script : List.of("bin/highwater", "bin/commands.txt", "bin/jvm.options", "packaging/image/run")) {
             Script.executable(
                     home.resolve(script),
                     Files.readString(Script.ROOT.resolve(script)).replace("/opt/highwater", home.toString()));
         }
         Files.writeString(home.resolve("built"), "1\n");
         Script.executable(home.resolve("echo/bin/java"), "#!/bin/sh\nprintf '%s\\n' \"$@\"; cat");
-        Files.writeString(home.resolve("echo/release"), "JAVA_VERSION=\"17\"\n");
+        Files.writeString(home.resolve("echo/release"), "JAVA_VERSION=\"25\"\n");
         return new Installation(home);
     }
 

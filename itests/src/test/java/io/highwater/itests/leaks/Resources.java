@@ -29,12 +29,10 @@ final class Resources {
 
     /**
      * Whenever rare code first runs, the JVM adds entries to maps of its own: a lock for each class name, and a reference
-     * to each method type (in Java 17; in Java 25). They are counted under these classes, and not as map entries too.
+     * to each method type. They are counted under these classes, and not as map entries too.
      */
-    private static final List<String> VALUES_IN_MAPS_OF_THE_JVM = List.of(
-            "java.lang.Object",
-            "java.lang.invoke.MethodType$ConcurrentWeakInternSet$WeakEntry",
-            "jdk.internal.util.WeakReferenceKey");
+    private static final List<String> VALUES_IN_MAPS_OF_THE_JVM =
+            List.of("java.lang.Object", "jdk.internal.util.WeakReferenceKey");
 
     private final SoakCluster cluster;
 

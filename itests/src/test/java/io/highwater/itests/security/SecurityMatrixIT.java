@@ -110,11 +110,9 @@ class SecurityMatrixIT {
     void javaClients28() throws Exception {
         String old = Path.of(System.getProperty("highwater.oldClient"), "*").toString();
 
-        // Their SASL calls Subject.getSubject, which throws since Java 23.
-        List<Access> tried = accesses.stream()
-                .filter(access ->
-                        Runtime.version().feature() < 23 || access.mechanism().isEmpty())
-                .toList();
+        // Their SASL calls Subject.getSubject, which throws in Java 25.
+        List<Access> tried =
+                accesses.stream().filter(access -> access.mechanism().isEmpty()).toList();
 
         assertThat(javaResults(old, tried))
                 .isNotEmpty()

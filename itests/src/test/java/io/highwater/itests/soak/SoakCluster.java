@@ -57,10 +57,7 @@ public final class SoakCluster extends ProcessCluster {
                 .nodes(size, Program.HIGHWATER)
                 .listeners(CLIENT, BROKER)
                 .http()
-                .javaOptions(
-                        "-XX:MarkSweepAlwaysCompactCount=1", // or class histograms count dead space as arrays
-                        // Or Java 17 adds a class loader for each hot method.
-                        "-Dsun.reflect.inflationThreshold=2147483647")
+                .javaOptions("-XX:MarkSweepAlwaysCompactCount=1") // or class histograms count dead space as arrays
                 .settings(
                         "listener.security.protocol.map=CLIENT:PLAINTEXT,BROKER:PLAINTEXT,CONTROLLER:PLAINTEXT",
                         "inter.broker.listener.name=BROKER",

@@ -51,7 +51,7 @@ class SliceBatchesTest {
         }
     }
 
-    /** Java 17 throws the error at the next call into the JVM, which an array of arrays of unknown length needs. */
+    /** The JVM throws the error at the next call into the JVM, which an array of arrays of unknown length needs. */
     private static boolean hasNext(SliceBatches batches) {
         try {
             return new byte[batches.next() ? 1 : 0][0].length == 1;
