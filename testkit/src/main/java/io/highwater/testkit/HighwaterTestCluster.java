@@ -3,6 +3,7 @@ package io.highwater.testkit;
 import io.highwater.broker.boot.Preparation;
 import io.highwater.broker.cli.apply.ClusterFile;
 import io.highwater.broker.cli.prepare.FilePreparation;
+import io.highwater.storage.system.OperatingSystem;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.io.InputStream;
@@ -166,6 +167,7 @@ public final class HighwaterTestCluster implements AutoCloseable {
      */
     public static Builder builder() {
         FirstStart.prepare();
+        OperatingSystem.avoidWarningOfJvm();
         return new Builder();
     }
 

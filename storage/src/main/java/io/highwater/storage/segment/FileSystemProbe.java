@@ -23,7 +23,7 @@ public record FileSystemProbe(@Nullable String mapFailure, boolean ignoresCase) 
         try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
             file.write(0);
             return new FileSystemProbe(
-                    mapFailure(file), Files.exists(directory.resolve(name.toUpperCase(Locale.ROOT))));
+                    mapFailure(path, file), Files.exists(directory.resolve(name.toUpperCase(Locale.ROOT))));
         } catch (IOException e) {
             return new FileSystemProbe(null, false);
         } finally {
@@ -31,9 +31,10 @@ public record FileSystemProbe(@Nullable String mapFailure, boolean ignoresCase) 
         }
     }
 
-    private static @Nullable String mapFailure(RandomAccessFile file) {
+    private static @Nullable String mapFailure(Path path, RandomAccessFile file) {
         try {
-            MappedRegion.map(file.getChannel(), MapMode.READ_WRITE, 1).close();
+            MappedRegion.map(() -> path, file.getChannel(), MapMode.READ_WRITE, 1, new MappingArena())
+                    .close();
             return null;
         } catch (IOException e) {
             return Thread.currentThread().isInterrupted() ? null : String.valueOf(e.getMessage());

@@ -57,7 +57,8 @@ public final class IndexCheck {
 
     /** Then the index stays: in a compacted log, nothing else tells a check that the file was cut. */
     private boolean showsLostBatches() throws IOException {
-        OffsetIndex offsets = new OffsetIndex(segment.indexes().offsets().file()::path, segment.baseOffset());
+        OffsetIndex offsets =
+                new OffsetIndex(segment.indexes().offsets().file()::path, segment.baseOffset(), new MappingArena());
         long lastIndexed = offsets.entries() == 0 ? -1 : offsets.lastOffset();
         offsets.file().close();
         int end = segment.sizeBytes();
@@ -69,7 +70,8 @@ public final class IndexCheck {
 
     private void rebuild() throws IOException {
         Path directory = Objects.requireNonNull(segment.path().getParent());
-        SegmentIndexes rebuilt = SegmentIndexes.at(directory, segment.baseOffset(), UNFINISHED, false);
+        SegmentIndexes rebuilt =
+                SegmentIndexes.at(directory, segment.baseOffset(), UNFINISHED, false, new MappingArena());
         try {
             rebuilt.create(segment.shape().indexBytes());
             fill(rebuilt);

@@ -2,6 +2,7 @@ package io.highwater.storage.segment;
 
 import io.highwater.storage.system.FileBytes;
 import io.highwater.storage.system.FileRules;
+import io.highwater.storage.system.OperatingSystem;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -38,6 +39,7 @@ final class IndexFile {
 
     private final int entrySize;
     private final int pageBytes;
+    private final MappingArena arena;
     private volatile Supplier<Path> path;
     private volatile @Nullable MappedRegion region;
     private volatile int entries;
@@ -64,11 +66,12 @@ final class IndexFile {
 
     private record LoadedEnd(int start, int end, long atNanos) {}
 
-    IndexFile(Supplier<Path> path, int entrySize) {
-        this(path, entrySize, MemoryPages.SIZE_BYTES);
+    IndexFile(Supplier<Path> path, int entrySize, MappingArena arena) {
+        this(path, entrySize, arena, OperatingSystem.pageBytes());
     }
 
-    IndexFile(Supplier<Path> path, int entrySize, int pageBytes) {
+    IndexFile(Supplier<Path> path, int entrySize, MappingArena arena, int pageBytes) {
+        this.arena = arena;
         this.pageBytes = pageBytes;
         this.path = path;
         this.entrySize = entrySize;
@@ -90,7 +93,7 @@ final class IndexFile {
         reservedBytes = 0;
         try (FileChannel channel = open()) {
             channel.truncate(0);
-            region = MappedRegion.map(channel, MapMode.READ_WRITE, wholeEntries(maxBytes));
+            region = map(channel, wholeEntries(maxBytes));
         }
     }
 
@@ -104,7 +107,7 @@ final class IndexFile {
             writeZeros(file.getChannel(), used, Math.min(roundUpToPage(used), size));
             file.setLength(size);
             if (mapped().sizeBytes() != size) {
-                MappedRegion longer = MappedRegion.map(file.getChannel(), MapMode.READ_WRITE, size);
+                MappedRegion longer = map(file.getChannel(), size);
                 retire();
                 region = longer;
             }
@@ -334,6 +337,10 @@ final class IndexFile {
         retired.clear();
     }
 
+    private MappedRegion map(FileChannel channel, int sizeBytes) throws IOException {
+        return MappedRegion.map(this::path, channel, MapMode.READ_WRITE, sizeBytes, arena);
+    }
+
     private void retire() {
         loadedEnd = null;
         MappedRegion current = region;
@@ -355,7 +362,7 @@ final class IndexFile {
                 entries = withoutTrailingZeros(channel, size / entrySize);
                 reservedBytes = roundUpToPage(entries * entrySize);
             }
-            MappedRegion loaded = MappedRegion.map(channel, MapMode.READ_WRITE, size);
+            MappedRegion loaded = map(channel, size);
             region = loaded;
             return loaded;
         }

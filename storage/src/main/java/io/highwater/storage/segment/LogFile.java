@@ -2,6 +2,7 @@ package io.highwater.storage.segment;
 
 import io.highwater.storage.system.FileBytes;
 import io.highwater.storage.system.FileRules;
+import io.highwater.storage.system.OperatingSystem;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -58,6 +59,7 @@ final class LogFile implements Closeable {
     private volatile boolean hasName = true;
 
     private volatile Supplier<Path> path;
+    private final MappingArena arena = new MappingArena();
     private volatile @Nullable MappedRegion region;
 
     /**
@@ -67,7 +69,10 @@ final class LogFile implements Closeable {
     private final List<MappedRegion> retired = new ArrayList<>();
 
     /** Of the files that copies have replaced, for their readers. Guarded by this. */
-    private final List<Closeable> replaced = new ArrayList<>();
+    private final List<FileChannel> replaced = new ArrayList<>();
+
+    /** Whether one of the {@link #retired} mappings is of such a file, and so keeps its disk space. */
+    private volatile boolean mapsReplacedFile;
 
     /** End of the data in bytes. Guarded by this. */
     private int end;
@@ -143,6 +148,11 @@ final class LogFile implements Closeable {
     /** Uses an open channel to an empty file, and closes it in the end. */
     static LogFile over(Supplier<Path> path, FileChannel channel, int largestSize) {
         return new LogFile(path, channel, 0, largestSize, System.currentTimeMillis());
+    }
+
+    /** The arena of its mappings, which the segment's indexes share. */
+    MappingArena arena() {
+        return arena;
     }
 
     long modifiedMs() {
@@ -231,6 +241,10 @@ final class LogFile implements Closeable {
         return retired.size();
     }
 
+    boolean mapsReplacedFile() {
+        return mapsReplacedFile;
+    }
+
     /** Whether {@link #mapped} has nothing to do for so many bytes. */
     boolean isMapped(long sizeBytes) {
         MappedRegion current = region;
@@ -240,7 +254,7 @@ final class LogFile implements Closeable {
     /** Whether an append finds the partly filled last page in memory, or else the kernel reads it. The file is mapped. */
     boolean isLastPageLoaded(int dataEnd) {
         MappedRegion current = region;
-        return dataEnd % MemoryPages.SIZE_BYTES == 0 || (current != null && current.isLoaded(dataEnd - 1, 1));
+        return dataEnd % OperatingSystem.pageBytes() == 0 || (current != null && current.isLoaded(dataEnd - 1, 1));
     }
 
     /** Maps the data, and so many bytes that are about to be appended. */
@@ -301,9 +315,8 @@ final class LogFile implements Closeable {
         MappedRegion current = region;
         if (current != null) {
             retired.add(current);
+            mapsReplacedFile = true;
         }
-        retired.forEach(mapping -> replaced.add(mapping::close));
-        retired.clear();
         region = null;
         channel = copy;
     }
@@ -396,9 +409,8 @@ final class LogFile implements Closeable {
         }
     }
 
-    /** Unmaps and closes the file until it is needed again; there must be no readers. */
-    @Override
-    public synchronized void close() throws IOException {
+    /** Closes its mappings until they are needed again; there must be no readers. */
+    synchronized void unmap() {
         MappedRegion current = region;
         if (current != null) {
             region = null;
@@ -406,6 +418,13 @@ final class LogFile implements Closeable {
         }
         retired.forEach(MappedRegion::close);
         retired.clear();
+        mapsReplacedFile = false;
+    }
+
+    /** Unmaps and closes the file until it is needed again; there must be no readers. */
+    @Override
+    public synchronized void close() throws IOException {
+        unmap();
         FileChannel open = channel;
         channel = null;
         if (open != null) {
@@ -416,7 +435,7 @@ final class LogFile implements Closeable {
 
     private void closeReplaced() throws IOException {
         while (!replaced.isEmpty()) {
-            replaced.remove(replaced.size() - 1).close();
+            replaced.removeLast().close();
         }
     }
 
@@ -459,7 +478,7 @@ final class LogFile implements Closeable {
         int size = (int) Math.max(length, Math.min(ahead, largestSize));
         MappedRegion longer;
         try {
-            longer = MappedRegion.map(channel(), MapMode.READ_ONLY, size);
+            longer = MappedRegion.map(this::path, channel(), MapMode.READ_ONLY, size, arena);
         } finally {
             if (size > length && isOpen()) {
                 channel().truncate(length);

@@ -1,8 +1,8 @@
 package io.highwater.storage.segment;
 
 /**
- * Makes the JVM report an access to a lost mapped page now. Java 17 throws the {@link InternalError} only at the thread's
- * next call into the JVM, which may be in code that drops it, and then a request is never answered. Hot.
+ * Makes the JVM report an access to a lost mapped page now. Compiled code throws the {@link InternalError} only at the
+ * thread's next call into the JVM, which may be in code that drops it, and then a request is never answered. Hot.
  */
 final class MappedFaults {
     private MappedFaults() {}

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 final class OffsetIndex extends SparseIndex {
     static final int ENTRY_SIZE = 8;
 
-    OffsetIndex(Supplier<Path> path, long baseOffset) {
-        super(path, baseOffset, ENTRY_SIZE, 0);
+    OffsetIndex(Supplier<Path> path, long baseOffset, MappingArena arena) {
+        super(path, baseOffset, ENTRY_SIZE, 0, arena);
     }
 
     @Override

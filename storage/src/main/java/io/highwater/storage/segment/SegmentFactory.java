@@ -31,7 +31,7 @@ public final class SegmentFactory {
             throws IOException {
         LogFile logFile = LogFile.open(
                 SegmentFiles.lazily(directory, baseOffset, SegmentFiles.LOG, suffix), shape.maxBytes(), true);
-        SegmentIndexes indexes = SegmentIndexes.at(directory, baseOffset, suffix, false);
+        SegmentIndexes indexes = SegmentIndexes.at(directory, baseOffset, suffix, false, logFile.arena());
         Segment segment = new Segment(baseOffset, shape, logFile, indexes, nowMs);
         try {
             segment.handles().run(segment.space()::createIndexes);
@@ -50,7 +50,11 @@ public final class SegmentFactory {
             throws IOException {
         LogFile logFile = LogFile.open(SegmentFiles.lazily(directory, baseOffset, SegmentFiles.LOG, ""), 0, false);
         return new Segment(
-                baseOffset, shape, logFile, SegmentIndexes.at(directory, baseOffset, "", hasTxnIndex), nowMs);
+                baseOffset,
+                shape,
+                logFile,
+                SegmentIndexes.at(directory, baseOffset, "", hasTxnIndex, logFile.arena()),
+                nowMs);
     }
 
     /** Creates the empty files of a segment that may not be written for long, and keeps none of them open. */

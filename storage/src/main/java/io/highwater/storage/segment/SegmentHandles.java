@@ -9,7 +9,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Decides when the files of a segment may be closed; each of them opens itself when it is needed. Whoever touches a
- * channel or a mapping must have a pin: access to an unmapped page ends the process. Any thread. Hot.
+ * channel or a mapping must have a pin, or the access may fail. Any thread. Hot.
  */
 final class SegmentHandles {
     private static final Logger log = LoggerFactory.getLogger(SegmentHandles.class);
@@ -157,6 +157,12 @@ final class SegmentHandles {
 
     synchronized void unpin() {
         pins--;
+        if (pins == 0 && logFile.mapsReplacedFile()) {
+            // That file's disk space is only freed with the whole arena. The next use maps the files again.
+            indexes.unmap();
+            logFile.unmap();
+            retiredMappings = 0;
+        }
     }
 
     /** Opens all files, for a caller with a pin who is about to change their names. */

@@ -12,11 +12,15 @@ record SegmentIndexes(OffsetIndex offsets, TimeIndex times, AbortedTxnIndex txns
      *
      * @param suffix of the files' names, or ""
      */
-    static SegmentIndexes at(Path directory, long baseOffset, String suffix, boolean hasTxnIndex) throws IOException {
+    static SegmentIndexes at(Path directory, long baseOffset, String suffix, boolean hasTxnIndex, MappingArena arena)
+            throws IOException {
         return new SegmentIndexes(
                 new OffsetIndex(
-                        SegmentFiles.lazily(directory, baseOffset, SegmentFiles.OFFSET_INDEX, suffix), baseOffset),
-                new TimeIndex(SegmentFiles.lazily(directory, baseOffset, SegmentFiles.TIME_INDEX, suffix), baseOffset),
+                        SegmentFiles.lazily(directory, baseOffset, SegmentFiles.OFFSET_INDEX, suffix),
+                        baseOffset,
+                        arena),
+                new TimeIndex(
+                        SegmentFiles.lazily(directory, baseOffset, SegmentFiles.TIME_INDEX, suffix), baseOffset, arena),
                 new AbortedTxnIndex(
                         SegmentFiles.lazily(directory, baseOffset, SegmentFiles.TXN_INDEX, suffix),
                         baseOffset,
@@ -116,9 +120,13 @@ record SegmentIndexes(OffsetIndex offsets, TimeIndex times, AbortedTxnIndex txns
         txns.force();
     }
 
-    void close() throws IOException {
+    void unmap() {
         offsets.file().close();
         times.file().close();
+    }
+
+    void close() throws IOException {
+        unmap();
         txns.close();
     }
 }

@@ -328,7 +328,7 @@ public final class SegmentLease implements AutoCloseable {
         return leased().handles();
     }
 
-    /** The files may be unmapped after {@link #close}, and then an access would end the process. */
+    /** The files may be unmapped after {@link #close}, and then an access would fail. */
     private Segment leased() {
         if (closed) {
             throw new IllegalStateException("the lease on " + this + " has been returned");

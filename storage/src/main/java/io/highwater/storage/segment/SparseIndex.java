@@ -21,8 +21,8 @@ abstract class SparseIndex {
     private final int offsetAt;
 
     /** @param offsetAt where in an entry the relative offset is */
-    SparseIndex(Supplier<Path> path, long baseOffset, int entrySize, int offsetAt) {
-        this.file = new IndexFile(path, entrySize);
+    SparseIndex(Supplier<Path> path, long baseOffset, int entrySize, int offsetAt, MappingArena arena) {
+        this.file = new IndexFile(path, entrySize, arena);
         this.baseOffset = baseOffset;
         this.entrySize = entrySize;
         this.offsetAt = offsetAt;

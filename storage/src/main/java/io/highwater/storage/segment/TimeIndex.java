@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 final class TimeIndex extends SparseIndex {
     static final int ENTRY_SIZE = 12;
 
-    TimeIndex(Supplier<Path> path, long baseOffset) {
-        super(path, baseOffset, ENTRY_SIZE, Long.BYTES);
+    TimeIndex(Supplier<Path> path, long baseOffset, MappingArena arena) {
+        super(path, baseOffset, ENTRY_SIZE, Long.BYTES, arena);
     }
 
     @Override

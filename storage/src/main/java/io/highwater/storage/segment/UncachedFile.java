@@ -25,7 +25,7 @@ public final class UncachedFile {
 
     /** Whether the file has the {@code expected} bytes at that position; at most {@link #READ_BYTES}. */
     static boolean has(FileChannel uncached, int position, ByteBuffer expected) throws IOException {
-        // No heap buffer: Java 17 would keep an aligned one for this thread, and throw in a later write that frees it.
+        // No heap buffer: the JDK would keep an aligned one for each thread that has read.
         ByteBuffer spare = SPARE_BUFFERS.poll();
         ByteBuffer stored = spare != null
                 ? spare

@@ -1,6 +1,5 @@
 package io.highwater.storage.system;
 
-import java.io.File;
 import java.lang.reflect.Constructor;
 import java.util.ArrayList;
 import java.util.List;
@@ -8,18 +7,15 @@ import java.util.Objects;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks Windows for its messages, through an inner exception of the JDK. Java 17 has no public way, and the factory for
- * serialization needs no option of the JVM, which an embedded broker could not set.
+ * Asks Windows for its messages, through an inner exception of the JDK. Unlike a native call, the factory for
+ * serialization needs no option of the JVM, which the test kit could not set.
  */
 final class WindowsMessages {
     private WindowsMessages() {}
 
-    /** Without the full stop, which some parts of the JDK remove. None on other systems. */
+    /** Without the full stop, which some parts of the JDK remove. */
     static List<String> of(List<Integer> errorNumbers) {
         List<String> messages = new ArrayList<>();
-        if (File.separatorChar == '/') {
-            return messages;
-        }
         try {
             Class<?> exception = Class.forName("sun.nio.fs.WindowsException");
             Class<?> factory = Class.forName("sun.reflect.ReflectionFactory");

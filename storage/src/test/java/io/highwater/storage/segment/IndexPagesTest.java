@@ -2,6 +2,7 @@ package io.highwater.storage.segment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.storage.system.OperatingSystem;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -32,13 +33,13 @@ class IndexPagesTest {
     void theSizeOfPagesIsThatOfTheSystem() throws IOException {
         Process getconf = new ProcessBuilder("getconf", "PAGESIZE").start();
 
-        assertThat(getconf.inputReader().readLine()).isEqualTo(String.valueOf(MemoryPages.SIZE_BYTES));
+        assertThat(getconf.inputReader().readLine()).isEqualTo(String.valueOf(OperatingSystem.pageBytes()));
     }
 
     @ParameterizedTest
     @ValueSource(ints = {4 << 10, 16 << 10, 64 << 10})
     void aNewIndexReservesWholePages(int pageBytes) throws IOException {
-        IndexFile index = new IndexFile(this::path, ENTRY_BYTES, pageBytes);
+        IndexFile index = new IndexFile(this::path, ENTRY_BYTES, new MappingArena(), pageBytes);
         index.create(FILE_BYTES);
         fillFrom(0);
 
@@ -55,7 +56,7 @@ class IndexPagesTest {
     @ValueSource(ints = {4 << 10, 16 << 10, 64 << 10})
     void aTrimmedIndexGetsTheRestOfItsLastPageBack(int pageBytes) throws IOException {
         Files.write(path(), ones(ENTRY_BYTES));
-        IndexFile index = new IndexFile(this::path, ENTRY_BYTES, pageBytes);
+        IndexFile index = new IndexFile(this::path, ENTRY_BYTES, new MappingArena(), pageBytes);
         assertThat(index.entries()).isEqualTo(1);
         fillFrom(ENTRY_BYTES);
 

@@ -58,7 +58,7 @@ class IndexTest {
         index.append(BASE + 9, 400);
         index.file().close();
 
-        OffsetIndex reopened = new OffsetIndex(() -> index.file().path(), BASE);
+        OffsetIndex reopened = new OffsetIndex(() -> index.file().path(), BASE, new MappingArena());
 
         assertThat(reopened.entries()).isEqualTo(2);
         assertThat(reopened.lastOffset()).isEqualTo(BASE + 9);
@@ -70,7 +70,7 @@ class IndexTest {
         Path damaged = Files.write(
                 directory.resolve("a"),
                 ByteBuffer.allocate(8).putInt(7).putInt(-256).array());
-        OffsetIndex index = new OffsetIndex(() -> damaged, BASE);
+        OffsetIndex index = new OffsetIndex(() -> damaged, BASE, new MappingArena());
 
         assertThat(index.floorPosition(BASE + 7)).isZero();
         index.file().close();
@@ -82,7 +82,7 @@ class IndexTest {
         index.append(BASE + 7, 300);
         index.file().trim();
         index.file().close();
-        OffsetIndex reopened = new OffsetIndex(() -> index.file().path(), BASE);
+        OffsetIndex reopened = new OffsetIndex(() -> index.file().path(), BASE, new MappingArena());
 
         reopened.file().extend(2048);
         reopened.file().reserve(1);
@@ -191,14 +191,14 @@ class IndexTest {
     }
 
     private OffsetIndex offsetIndex(String name, int maxBytes) throws IOException {
-        OffsetIndex index = new OffsetIndex(() -> directory.resolve(name + ".index"), BASE);
+        OffsetIndex index = new OffsetIndex(() -> directory.resolve(name + ".index"), BASE, new MappingArena());
         index.file().create(maxBytes);
         index.file().reserve(maxBytes / OffsetIndex.ENTRY_SIZE);
         return index;
     }
 
     private TimeIndex timeIndex(int maxBytes) throws IOException {
-        TimeIndex index = new TimeIndex(() -> directory.resolve("t.timeindex"), BASE);
+        TimeIndex index = new TimeIndex(() -> directory.resolve("t.timeindex"), BASE, new MappingArena());
         index.file().create(maxBytes);
         index.file().reserve(maxBytes / TimeIndex.ENTRY_SIZE);
         return index;

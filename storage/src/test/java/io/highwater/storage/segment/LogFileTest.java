@@ -112,6 +112,21 @@ class LogFileTest {
         file.close();
     }
 
+    @Test
+    void aReadAfterTheCloseNamesTheFile() throws IOException {
+        LogFile file = LogFile.open(this::path, LARGEST, true);
+        file.append(bytes("first"));
+        MappedRegion region = file.mapped(5);
+        ByteBuffer earlierView = region.view(0, 5);
+
+        file.close();
+
+        assertThatThrownBy(() -> region.view(0, 5))
+                .isInstanceOf(IllegalStateException.class)
+                .hasMessageContaining(path().toString());
+        assertThatThrownBy(earlierView::get).isInstanceOf(IllegalStateException.class);
+    }
+
     private Path path() {
         return directory.resolve("00000000000000000000.log");
     }

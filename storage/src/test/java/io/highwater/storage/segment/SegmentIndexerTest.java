@@ -19,7 +19,7 @@ class SegmentIndexerTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 100, 4_096})
     void itKnowsWhetherTheNextBatchAddsAnEntry(int intervalBytes, @TempDir Path directory) throws IOException {
-        SegmentIndexes indexes = SegmentIndexes.at(directory, 0, "", false);
+        SegmentIndexes indexes = SegmentIndexes.at(directory, 0, "", false, new MappingArena());
         indexes.create(4_096);
         indexes.reserve(APPENDS);
         SegmentIndexer indexer = new SegmentIndexer(indexes, intervalBytes);

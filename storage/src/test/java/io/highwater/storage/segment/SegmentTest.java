@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.lang.foreign.MemorySegment;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.TimestampType;
@@ -13,6 +16,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 class SegmentTest {
@@ -38,6 +42,53 @@ class SegmentTest {
         assertThat(Files.size(segment.path())).isEqualTo(sizeOfOne);
         assertThat(segment.condition().hasZeros()).isFalse();
         segment.discard();
+    }
+
+    @Test
+    void theMappingsOfASegmentShareOneArenaAlsoAfterTheFileHasGrown() throws IOException {
+        Segment segment =
+                SegmentFactory.create(directory, 0, new SegmentConfig(1 << 30, 4096, 4096, 0, new OpenSegments(1)), 0);
+        append(segment, 0);
+        MappedRegion first = segment.logFile().mapped(1);
+        segment.logFile().mapAhead(first.sizeBytes());
+        List<ByteBuffer> mappings = List.of(
+                first.bytes(),
+                segment.logFile().mapped(1).bytes(),
+                segment.indexes().offsets().file().bytes(0, 0),
+                segment.indexes().times().file().bytes(0, 0));
+        MemorySegment.Scope scope = MemorySegment.ofBuffer(first.bytes()).scope();
+
+        assertThat(mappings.get(1)).isNotSameAs(mappings.getFirst());
+        assertThat(mappings.stream().map(each -> MemorySegment.ofBuffer(each).scope()))
+                .containsOnly(scope);
+        segment.discard();
+        assertThat(scope.isAlive()).isFalse();
+    }
+
+    @Test
+    @DisabledIf("mapsCopies")
+    void aFileThatACopyHasReplacedIsUnmappedAfterItsLastReader() throws IOException {
+        Segment segment =
+                SegmentFactory.create(directory, 0, new SegmentConfig(1 << 20, 4096, 4096, 0, new OpenSegments(1)), 0);
+        append(segment, 0);
+        int sizeOfOne = segment.sizeBytes();
+        append(segment, 1);
+        Runnable unpin = segment.pin();
+        MemorySegment old = MemorySegment.ofBuffer(segment.logFile().mapped(1).bytes());
+
+        segment.truncateAt(sizeOfOne, 1, 0, true, () -> {});
+
+        assertThat(old.scope().isAlive()).isTrue();
+        unpin.run();
+        assertThat(old.scope().isAlive()).isFalse();
+        append(segment, 1);
+        assertThat(segment.logFile().mapped(2 * sizeOfOne).bytes().getLong(sizeOfOne))
+                .isEqualTo(1);
+        segment.discard();
+    }
+
+    static boolean mapsCopies() {
+        return MappedRegion.IS_COPY;
     }
 
     @Test

@@ -86,7 +86,8 @@ class SyncBeforeCloseTest {
         Path path = SegmentFiles.file(directory, 0, SegmentFiles.LOG);
         FullDisk disk = new FullDisk(FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE), 100);
         LogFile file = LogFile.over(() -> path, disk, 100);
-        SegmentHandles handles = new SegmentHandles(file, SegmentIndexes.at(directory, 0, "", false), open);
+        SegmentHandles handles =
+                new SegmentHandles(file, SegmentIndexes.at(directory, 0, "", false, file.arena()), open);
         handles.run(() -> file.append(ByteBuffer.allocate(1)));
         Written written = new Written(handles, file, disk);
         all.add(written);

@@ -32,6 +32,19 @@ class SystemErrorTest {
     @CsvSource({"de,LANG", "de,LC_MESSAGES", "fr,LC_MESSAGES", "ja,LC_ALL", "ru,LANG", "tr,LANG"})
     @EnabledOnOs(value = OS.LINUX, disabledReason = "needs the translations of glibc")
     void realErrorsAreRecognizedInEachLanguage(String language, String variable) throws Exception {
+        assertThat(kindsIn(language, variable, "--enable-native-access=ALL-UNNAMED"))
+                .containsExactly("[DISK_FULL]", "[INPUT_OUTPUT]", "[CONNECTION_REFUSED]", "[]", "[PROCESS_LIMIT]");
+    }
+
+    @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "needs the translations of glibc")
+    void withoutNativeAccessTheKitKnowsAFullDiskAndARefusalAndTheJvmDoesNotWarn() throws Exception {
+        assertThat(kindsIn("de", "LANG", "-Das.kit=true"))
+                .containsExactly("[DISK_FULL]", "[]", "[CONNECTION_REFUSED]", "[]", "[]");
+    }
+
+    /** The kinds of each of the {@link Failures}, and an empty text for any other line that their JVM prints. */
+    private List<String> kindsIn(String language, String variable, String option) throws Exception {
         Path anyLocale = Path.of("/usr/lib/locale/C.utf8");
         assumeTrue(
                 Files.exists(anyLocale) && Files.exists(Path.of("/usr/share/locale", language, "LC_MESSAGES/libc.mo")),
@@ -43,19 +56,21 @@ class SystemErrorTest {
                 "ulimit -n 200 && exec \"$@\"",
                 "sh",
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                option,
                 "-cp",
                 copyOfClasses() + ":" + System.getProperty("java.class.path"),
                 Failures.class.getName());
-        command.environment().keySet().removeIf(name -> name.matches("LANG.*|LC_.*"));
+        command.redirectErrorStream(true);
+        command.environment().keySet().removeIf(name -> name.matches("LANG.*|LC_.*|.*JAVA.*_OPTIONS"));
         command.environment().putAll(Map.of("LOCPATH", directory.toString(), variable, language));
 
         String printed = new String(command.start().getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         Files.delete(locale);
 
         assertThat(printed).doesNotContain("No space left");
-        assertThat(printed.lines().map(line -> line.substring(0, line.indexOf(']') + 1)))
-                .as(printed)
-                .containsExactly("[DISK_FULL]", "[INPUT_OUTPUT]", "[CONNECTION_REFUSED]", "[]", "[PROCESS_LIMIT]");
+        return printed.lines()
+                .map(line -> line.substring(0, line.indexOf(']') + 1))
+                .toList();
     }
 
     /** With only LC_MESSAGES, a JVM finds no class in a clone whose path has an accent. */
@@ -94,6 +109,9 @@ class SystemErrorTest {
         private Failures() {}
 
         public static void main(String[] none) {
+            if (Boolean.getBoolean("as.kit")) {
+                OperatingSystem.avoidWarningOfJvm();
+            }
             System.out.println(of(() -> Files.write(Path.of("/dev/full"), new byte[1])));
             System.out.println(of(() -> Files.readAllBytes(Path.of("/proc/self/mem")))); // address 0 is not mapped
             System.out.println(of(Failures::connectToClosedPort));
