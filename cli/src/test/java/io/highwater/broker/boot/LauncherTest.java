@@ -26,7 +26,7 @@ class LauncherTest {
         echo 1 > built; dist=$PWD; java_in_use=25; jvm=(fake_java); unset HIGHWATER_CACHE
         fake_java() {
             case $* in *-Xtypo* | *-Dfails*train) return 1 ;; esac
-            for word; do case $word in -XX:AOTC*=*) echo "${content:-classes}" > "${word#*=}" ;; esac; done
+            for word; do case $word in -XX:Dump*=* | -XX:SharedArchiveFile=*) echo "${content:-classes}" > "${word#*=}" ;; esac; done
         }
         """;
 
@@ -70,7 +70,7 @@ class LauncherTest {
         bash(TRAINING + "use_archive; a=$(echo *.aot); " + damage);
 
         assertThat(bash(TRAINING + "use_archive; echo \"${jvm[*]}\"; cat *.aot"))
-                .contains("making", "-XX:AOTCache=")
+                .contains("making", "SharedArchiveFile")
                 .endsWith("\nclasses");
         assertThat(bash(TRAINING + "use_archive")).isEmpty();
     }
@@ -103,7 +103,7 @@ class LauncherTest {
 
         assertThat(bash(TRAINING + "jvm+=(-Dfails); use_archive; echo \"${jvm[*]}\""))
                 .contains("is damaged", "starting without a class archive")
-                .doesNotContain("-XX:AOTCache=");
+                .doesNotContain("SharedArchiveFile");
     }
 
     @Test
@@ -117,14 +117,14 @@ class LauncherTest {
             """;
 
         assertThat(bash(TRAINING + otherNodeComesBetween + "use_archive; echo \"${jvm[*]}\"; cat *.aot"))
-                .contains("-XX:AOTCache=")
+                .contains("SharedArchiveFile")
                 .endsWith("\nclasses");
     }
 
     @Test
     void onlyTheArchivesOfOtherBuildsAreDeleted() throws Exception {
         String[] others = {"classes-2026.csv", "classes-7-8.jsa.mine", "classes-app.jsa", "classes-7-8"};
-        bash("touch classes-7-8.{aot,unlinked,jsa}{,.log,.sum,.failed,.123} " + String.join(" ", others));
+        bash("touch classes-7-8.{aot,jsa}{,.log,.sum,.failed,.123} " + String.join(" ", others));
 
         bash(TRAINING + "use_archive");
 
@@ -136,13 +136,13 @@ class LauncherTest {
         "25, start, A=1, aot",
         "26, cluster, JAVA_OPTS=-Dname=agent, aot",
         "25, start, CLASSPATH=plugin.jar, aot",
-        "25, tool, A=1, unlinked",
-        "25, start, KAFKA_OPTS=-javaagent:exporter.jar, unlinked",
-        "25, start, JAVA_TOOL_OPTIONS=-agentlib:jdwp, unlinked",
-        "25, start, JMX_PORT=9999, unlinked",
-        "25, start, JAVA_OPTS=--add-opens=java.base/java.lang=ALL-UNNAMED, unlinked",
-        "25, start, JAVA_OPTS=-XX:+UseZGC, unlinked",
-        "25, start, HIGHWATER_HEAP=64m, unlinked"
+        "25, tool, A=1, jsa",
+        "25, start, KAFKA_OPTS=-javaagent:exporter.jar, jsa",
+        "25, start, JAVA_TOOL_OPTIONS=-agentlib:jdwp, jsa",
+        "25, start, JMX_PORT=9999, jsa",
+        "25, start, JAVA_OPTS=--add-opens=java.base/java.lang=ALL-UNNAMED, jsa",
+        "25, start, JAVA_OPTS=-XX:+UseZGC, jsa",
+        "25, start, HIGHWATER_HEAP=64m, jsa"
     })
     void aNodeGetsLinkedClassesWhereTheJvmAcceptsThem(int java, String command, String variable, String kind)
             throws Exception {
@@ -151,16 +151,16 @@ class LauncherTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"aot, +", "unlinked, -"})
-    void bothStepsOfATrainingKnowWhetherToLink(String kind, String sign) throws Exception {
-        String steps = bash("touch a.conf; archive_kind=" + kind + "; training=(echo); run_training a; ls");
+    @CsvSource({"aot, +", "jsa, -"})
+    void onlyOneKindOfArchiveHasLinkedClasses(String kind, String sign) throws Exception {
+        String steps = bash("touch a.conf; archive_kind=" + kind + "; training=(echo); run_training a");
 
-        assertThat(steps.lines()).hasSize(2).allMatch(step -> step.contains("-XX:" + sign + "AOTClassLinking"));
+        assertThat(steps).contains("-Xshare:dump -XX:" + sign + "AOTClassLinking");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"-Xshare:auto", "-XX:SharedArchiveFile=a", "-XX:DumpLoadedClassList=a", "-XX:AOTMode=off"})
-    void anOptionThatTheJvmRefusesBesideAnArchiveGetsNone(String option) throws Exception {
+    @ValueSource(strings = {"-Xshare:off", "-XX:SharedArchiveFile=a", "-XX:DumpLoadedClassList=a", "-XX:AOTMode=off"})
+    void theUsersOwnChoiceOfAnArchiveWins(String option) throws Exception {
         assertThat(bash(TRAINING + "jvm+=(" + option + "); use_archive; echo \"${jvm[*]}\""))
                 .isEqualTo("fake_java " + option);
     }
@@ -191,7 +191,7 @@ class LauncherTest {
         assertThat(bash(failing)).contains("starting without").doesNotContain("making");
         assertThat(bash("touch -t 202001010000 *.failed; " + failing)).contains("making");
         assertThat(bash(TRAINING + "use_archive; echo \"${jvm[*]}\"; ls"))
-                .contains("-XX:AOTCache=")
+                .contains("SharedArchiveFile")
                 .doesNotContain(".failed");
     }
 
