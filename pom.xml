@@ -106,6 +106,14 @@
       </properties>
     </profile>
     <profile>
+      <!-- Only the long tests of the classes with @Tag("gate"), which must pass before each merge. -->
+      <id>gate</id>
+      <properties>
+        <groups>gate &amp; long</groups>
+        <test.skipped.tag>measure,mutation,soak</test.skipped.tag>
+      </properties>
+    </profile>
+    <profile>
       <!-- The default tests, and the long tests with @Tag("portable"), which need only a JDK. -->
       <id>portable</id>
       <properties>

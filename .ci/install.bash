@@ -1,7 +1,7 @@
 # shellcheck shell=bash
-# Installs the programs that the stages of .ci/run need: from Debian, or into the folder `scratch`.
-: "${scratch:?}"
-updated=
+# Installs the programs that the stages of .ci/run need: from Debian, or once into the folder `cache`.
+: "${notes:?}"
+cache=${XDG_CACHE_HOME:-~/.cache}/highwater-ci
 
 has() {
     command -v "$1" > /dev/null
@@ -38,36 +38,55 @@ update_packages() { # WHAT IS MISSING
         echo "Install $1: there is no apt-get to do it." >&2
         return 1
     fi
-    [ -n "$updated" ] || apt_get update
-    updated=yes
+    [ -e "$notes/updated" ] || apt_get update
+    touch "$notes/updated"
 }
 
-# An installation would also start it as a service.
-unpack_prometheus() {
-    local package
-    if has prometheus && has promtool; then
-        return
+# Sets `prefix` to a folder of the cache that the command has filled. Other arguments get another folder.
+cached() { # NAME COMMAND...
+    prefix=$cache/$1-$(cksum <<< "${*:2}" | cut -d ' ' -f 1)
+    if [ ! -e "$prefix/installed" ]; then
+        rm -rf "$prefix"
+        mkdir -p "$cache"
+        "${@:2}"
+        touch "$prefix/installed"
     fi
-    update_packages 'prometheus and promtool'
-    for package in prometheus promtool; do
-        # Before Debian 13, the first package has both programs.
-        if [ ! -x "$scratch/usr/bin/$package" ]; then
-            (cd "$scratch" && apt-get -qq download "$package" && dpkg-deb -x "$package"_*.deb .)
+}
+
+# For programs that an installation would also start as a service.
+unpack_packages() { # PACKAGE...
+    local package
+    update_packages "$*"
+    mkdir -p "$prefix"
+    for package in "$@"; do
+        # Before Debian 13, the package prometheus also has promtool.
+        if [ ! -x "$prefix/usr/bin/$package" ]; then
+            (cd "$prefix" && apt-get -qq download "$package" && dpkg-deb -x "$package"_*.deb . && rm "$package"_*.deb)
         fi
     done
-    PATH=$scratch/usr/bin:$PATH
 }
 
-# For what Debian lacks, or has only in old versions.
-from_conda_forge() { # NAME PACKAGE...
-    local prefix=$scratch/$1
-    shift
+from_debian() { # PACKAGE...
+    cached "$1" unpack_packages "$@"
+    PATH=$prefix/usr/bin:$prefix/usr/sbin:$PATH
+}
+
+create_environment() { # PACKAGE...
     if ! has micromamba; then
         echo "Install $*, or put micromamba on the PATH, which gets that from conda-forge." >&2
         return 1
     fi
     micromamba create -qy -p "$prefix" -c conda-forge "$@"
+}
+
+# For what Debian lacks, or has only in old versions.
+from_conda_forge() { # NAME PACKAGE...
+    cached "$1" create_environment "${@:2}"
     PATH=$prefix/bin:$PATH
+}
+
+unpack_prometheus() {
+    { has prometheus && has promtool; } || from_debian prometheus promtool
 }
 
 # The S3 server of the long tests.
@@ -83,10 +102,8 @@ install_python() {
 
 # Debian's is older than 2.6.1, and sends a wrong nonce with SCRAM.
 install_librdkafka() {
-    local PATH=$PATH prefix
     if [ -z "${NEW_LIBRDKAFKA:-}" ]; then
-        prefix=$scratch/python
-        [ -d "$prefix" ] || { prefix=$scratch/librdkafka; from_conda_forge librdkafka librdkafka; }
+        cached librdkafka create_environment librdkafka
         export NEW_LIBRDKAFKA=$prefix/lib/librdkafka.so.1
     fi
 }
@@ -106,7 +123,7 @@ install_java_17() {
     local PATH=$PATH
     if [ -z "${JAVA17_HOME:-}" ]; then
         from_conda_forge java openjdk=17
-        export JAVA17_HOME=$scratch/java/lib/jvm
+        export JAVA17_HOME=$prefix/lib/jvm
     fi
 }
 
@@ -115,7 +132,7 @@ install_windows_jdk() {
     local PATH=$PATH
     if [ -z "${WINDOWS_JDK:-}" ]; then
         from_conda_forge windows --platform win-64 --no-deps openjdk=17
-        export WINDOWS_JDK=$scratch/windows/Library/lib/jvm
+        export WINDOWS_JDK=$prefix/Library/lib/jvm
     fi
 }
 
@@ -123,29 +140,14 @@ install_helm() {
     has helm || from_conda_forge helm kubernetes-helm
 }
 
-# An installation of the registry would also start it as a service.
 install_registry_and_helm() {
-    if ! has docker-registry; then
-        update_packages docker-registry
-        (cd "$scratch" && apt-get -qq download docker-registry && dpkg-deb -x docker-registry_*.deb .)
-        PATH=$PATH:$scratch/usr/bin
-    fi
+    has docker-registry || from_debian docker-registry
     install_helm
 }
 
-# An installation would also start the engine as a service.
 unpack_docker() {
-    local package
     need iptables
-    if ! has dockerd; then
-        update_packages docker.io
-        mkdir "$scratch/docker"
-        (cd "$scratch/docker" && apt-get -qq download docker.io containerd runc)
-        for package in "$scratch"/docker/*.deb; do
-            dpkg-deb -x "$package" "$scratch/docker"
-        done
-        PATH=$scratch/docker/usr/bin:$scratch/docker/usr/sbin:$PATH
-    fi
+    has dockerd || from_debian docker.io containerd runc
 }
 
 # Gradle runs on the JDK of the PATH, not on the one that its package brings.
@@ -160,20 +162,22 @@ install_gradle() {
 install_kubernetes() {
     has kubelet || from_conda_forge kubernetes kubernetes-{server,node,client}=1.34 etcd coredns
     if [ ! -x "${CNI_PLUGINS:-/usr/lib/cni}/bridge" ]; then
-        update_packages containernetworking-plugins
-        (cd "$scratch" && apt-get -qq download containernetworking-plugins && dpkg-deb -x containernetworking-plugins_*.deb .)
-        export CNI_PLUGINS=$scratch/usr/lib/cni
+        cached cni unpack_packages containernetworking-plugins
+        export CNI_PLUGINS=$prefix/usr/lib/cni
     fi
 }
 
 install_for() { # STAGE
     case $1 in
-        lint) need shellcheck; install_node; install_python ;;
+        lint-scripts)
+            need shellcheck; install_node; install_python
+            has actionlint || from_conda_forge actionlint --no-deps actionlint
+            ;;
         long | soak)
             need kcat jq openssl ip kadmin.local
             unpack_prometheus; install_seaweedfs; install_python; install_librdkafka; install_kafkajs; install_helm
             ;;
-        browser | sweeps) need chromium ;;
+        page | browser | sweeps) need chromium ;;
         dashboards) need chromium; install_node; unpack_prometheus ;;
         samples) need kcat curl; install_node; install_python ;;
         release)

@@ -1,4 +1,4 @@
-# Runs the stages of .ci/run side by side. That script decides what is checked.
+# Runs the stages of the gate, .ci/run, side by side. That script decides what is checked.
 name: Checks
 
 on:
@@ -52,7 +52,7 @@ jobs:
       - run: ./bin/highwater${{ matrix.suffix }} cluster down
       - run: ./mvnw${{ matrix.suffix }} -B -ntp verify -Pportable
 
-  # These take programs from Debian, and some make namespaces and mounts as root.
+  # These take programs from Debian.
   stage:
     runs-on: ubuntu-24.04
     container:
@@ -62,7 +62,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage: [lint, long, browser, samples, release]
+        stage: [lint, subjects, page, archive]
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
       - uses: actions/checkout@v7

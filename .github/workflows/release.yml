@@ -14,6 +14,9 @@ jobs:
   checks:
     uses: ./.github/workflows/checks.yml
 
+  rest:
+    uses: ./.github/workflows/weekly.yml
+
   build:
     runs-on: ubuntu-24.04
     container:
@@ -44,7 +47,7 @@ jobs:
 
   # A job of its own, so that no build sees the secrets, and a second attempt publishes the same files.
   publish:
-    needs: [checks, build]
+    needs: [checks, rest, build]
     runs-on: ubuntu-24.04
     environment: release
     timeout-minutes: 120

@@ -7,9 +7,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Pattern;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
@@ -19,64 +19,45 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The scripts by which {@code .ci/run} chooses long tests, and finds skipped ones. */
+/** What {@code .ci/run} covers, and how it finds skipped tests. {@link CiRunnerTest} has how it runs its stages. */
 @DisabledOnOs(OS.WINDOWS)
 class CiScriptsTest {
     private static final Path ROOT = Path.of("..");
-    private static final String PACKAGES = "/java/io/highwater/";
 
     @TempDir
     Path directory;
 
+    /** The tests of {@code measure} need a quiet machine. */
     @Test
-    void eachLongTestIsTheSubjectOfSomeProductCodeAndEachSubjectHasLongTests() throws IOException {
-        List<String> longTests = new ArrayList<>();
-        for (String test : sources("test")) {
-            if (Files.readString(ROOT.resolve(test)).contains("@Tag(\"long\")")) {
-                longTests.add(test.substring(test.indexOf(PACKAGES) + PACKAGES.length()));
+    void eachSubjectOfTheIntegrationTestsHasAClassInTheGate() throws IOException {
+        Set<Path> subjects = new TreeSet<>();
+        Set<Path> inGate = new TreeSet<>();
+        try (Stream<Path> files = Stream.concat(
+                Files.walk(ROOT.resolve("itests/src/test/java")),
+                Files.walk(ROOT.resolve("itests/browser/src/test/java")))) {
+            for (Path test :
+                    files.filter(file -> file.toString().endsWith("IT.java")).toList()) {
+                subjects.add(test.getParent());
+                if (Files.readString(test).contains("@Tag(\"gate\")")) {
+                    inGate.add(test.getParent());
+                }
             }
         }
-        List<String> product = sources("main").stream()
-                .filter(file -> !file.startsWith("harness/"))
-                .toList();
-        List<String> subjects = subjectsOf(
-                Stream.concat(product.stream(), Stream.of("bin/highwater")).toList());
+        subjects.removeAll(inGate);
 
-        assertThat(longTests).allMatch(test -> subjects.stream().anyMatch(subject -> test.startsWith(subject + "/")));
-        assertThat(subjects).allMatch(subject -> longTests.stream().anyMatch(test -> test.startsWith(subject + "/")));
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "broker-server/src/main/java/io/highwater/broker/backup/store/Manifest.java, itests/backup itests/released",
-        "broker-server/src/main/resources/io/highwater/broker/metrics/mbeans/mbeans.txt, itests/metrics itests/released",
-        "itests/src/test/java/io/highwater/itests/why/Stage.java, itests/why",
-        "storage/src/test/java/io/highwater/storage/log/CrashTest.java, storage/log",
-        "itests/src/test/java/io/highwater/itests/rig/Ports.java, .",
-        "docs/internals/hacking.md, ''"
-    })
-    void aFileHasItsOwnSubject(String file, String subject) throws IOException {
-        assertThat(String.join(" ", subjectsOf(List.of(file)))).isEqualTo(subject);
+        assertThat(subjects)
+                .as("packages without a class that has @Tag(\"gate\")")
+                .map(subject -> subject.getFileName().toString())
+                .containsExactly("measure");
     }
 
     @Test
-    void aHelperIsAlsoASubjectOfThePackagesThatUseIt() throws IOException {
-        assertThat(subjectsOf(List.of("itests/src/test/java/io/highwater/itests/streams/SmallDisks.java")))
-                .contains("itests/streams", "itests/storage");
-    }
+    void aReleaseNeedsEachStageOfBothTiers() throws IOException {
+        String gate = Files.readString(ROOT.resolve(".ci/run")).replaceFirst("(?s).*?\ngate=\\((.*?)\\).*", "$1");
 
-    @Test
-    void eachStageRunsInAWorkflow() throws IOException {
-        String workflows = Files.readString(ROOT.resolve(".github/workflows/checks.yml"))
-                + Files.readString(ROOT.resolve(".github/workflows/weekly.yml"));
-        List<String> stages = Pattern.compile("(?m)^(?:stages|rest)=\\(([^)]*)")
-                .matcher(Files.readString(ROOT.resolve(".ci/run")))
-                .results()
-                .flatMap(list -> Stream.of(list.group(1).split("\\s+")))
-                .toList();
-
-        assertThat(stages).contains("verify", "lifecycle");
-        assertThat(workflows.split("[^\\w-]+")).containsAll(stages);
+        assertThat(workflow("checks").split("[^\\w-]+")).contains(gate.split(" ", -1));
+        assertThat(workflow("weekly")).contains(".ci/run list", "fromJSON(needs.list.outputs.stages)");
+        assertThat(workflow("release")).contains("/checks.yml", "/weekly.yml", "needs: [checks, rest, build]");
     }
 
     @ParameterizedTest
@@ -133,9 +114,8 @@ class CiScriptsTest {
                 .containsExactly("localhost", "more", "localhost");
     }
 
-    private List<String> subjectsOf(List<String> files) throws IOException {
-        Path input = Files.write(directory.resolve("files"), files);
-        return run(new ProcessBuilder("bash", "../.ci/subjects").redirectInput(input.toFile()), 0);
+    private static String workflow(String name) throws IOException {
+        return Files.readString(ROOT.resolve(".github/workflows/" + name + ".yml"));
     }
 
     private List<String> run(ProcessBuilder command, int exitCode) throws IOException {
@@ -144,20 +124,5 @@ class CiScriptsTest {
                 .as(Files.readString(log))
                 .isEqualTo(exitCode);
         return Files.readAllLines(log);
-    }
-
-    private static List<String> sources(String kind) throws IOException {
-        List<String> sources = new ArrayList<>();
-        try (Stream<Path> modules = Files.list(ROOT)) {
-            for (Path root : modules.map(module -> module.resolve("src/" + kind + PACKAGES))
-                    .filter(Files::isDirectory)
-                    .toList()) {
-                try (Stream<Path> files = Files.walk(root)) {
-                    files.filter(Files::isRegularFile)
-                            .forEach(file -> sources.add(ROOT.relativize(file).toString()));
-                }
-            }
-        }
-        return sources;
     }
 }

@@ -14,6 +14,7 @@ import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * lives, a bystander is served, the log grows by a bounded amount, and the heap returns.
  *
  * <p>By default a seeded part runs. {@code -Dhighwater.requests=PATTERN} runs the steps that contain it; {@code .} all.
+ * {@code -Dhighwater.requests.part=2/6} runs only the second of every six of these steps.
  */
 @Tag("long")
 class EveryRequestIT {
@@ -113,6 +115,10 @@ class EveryRequestIT {
             Collections.shuffle(shuffled, new Random(1));
             chosen.addAll(shuffled.subList(0, SEEDED_STEPS));
         }
-        return chosen;
+        String[] part = System.getProperty("highwater.requests.part", "1/1").split("/", 2);
+        return IntStream.iterate(
+                        Integer.parseInt(part[0]) - 1, at -> at < chosen.size(), at -> at + Integer.parseInt(part[1]))
+                .mapToObj(chosen::get)
+                .toList();
     }
 }
