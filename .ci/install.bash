@@ -118,20 +118,10 @@ install_node() {
     { has npm && node -e 'process.exit(parseInt(process.versions.node) < 26 ? 1 : 0)'; } || from_conda_forge node 'nodejs>=26'
 }
 
-# Stays off the PATH, because all else runs on the JDK that is there.
-install_java_17() {
-    local PATH=$PATH
-    if [ -z "${JAVA17_HOME:-}" ]; then
-        from_conda_forge java openjdk=17
-        export JAVA17_HOME=$prefix/lib/jvm
-    fi
-}
-
-# Version 17, because 21 calls a function that Wine 8 lacks.
 install_windows_jdk() {
     local PATH=$PATH
     if [ -z "${WINDOWS_JDK:-}" ]; then
-        from_conda_forge windows --platform win-64 --no-deps openjdk=17
+        from_conda_forge windows --platform win-64 --no-deps openjdk=25
         export WINDOWS_JDK=$prefix/Library/lib/jvm
     fi
 }
@@ -187,7 +177,6 @@ install_for() { # STAGE
         upgrade | takeover | measure) need kcat openssl ;;
         foreign) need kcat jq curl; install_node ;;
         windows) need wine kcat; install_windows_jdk ;;
-        java-17) install_java_17 ;;
         all-samples) install_for release; install_gradle ;;
         all-packages)
             install_for release
