@@ -12,6 +12,7 @@ import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.disk.DiskFaults;
 import io.highwater.controlplane.TopicView;
 import io.highwater.controlplane.access.Authorizer;
+import io.highwater.scheduling.Clock;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.vertx.core.Future;
 import java.nio.file.Files;
@@ -229,7 +230,8 @@ public final class TestBroker {
                                     Authorizer.ALLOWS_EVERYTHING,
                                     listener -> events.recording(id, listener),
                                     restores * PRODUCER_IDS_BETWEEN_RESTORES,
-                                    () -> isDamaged),
+                                    () -> isDamaged,
+                                    Clock.SYSTEM),
                             preparation));
             running = broker;
             if (registry != null) {
