@@ -120,6 +120,10 @@ install_node() {
 
 install_windows_jdk() {
     local PATH=$PATH
+    if [[ ! $(wine --version 2> /dev/null) =~ ^wine-[1-9][0-9] ]]; then
+        echo "Debian 12's Wine 8 cannot run Java 25: run this stage on Debian 13, or put Wine 10 on the PATH." >&2
+        return 1
+    fi
     if [ -z "${WINDOWS_JDK:-}" ]; then
         from_conda_forge windows --platform win-64 --no-deps openjdk=25
         export WINDOWS_JDK=$prefix/Library/lib/jvm
