@@ -113,7 +113,8 @@
             <configuration>
               <sourcepath>${published.sources}</sourcepath>
               <sourceFileExcludes>
-                <!-- Public for the project's own tests, for Spring's brokers, for Logback, and for Kafka's codec. -->
+                <!-- Public for the project's own tests, for Spring's brokers, for Logback, and for Kafka's code. -->
+                <exclude>**/IndexUnmapper.java</exclude>
                 <exclude>**/FailOnStalls.java</exclude>
                 <exclude>**/SpringBrokerCalls.java</exclude>
                 <exclude>**/TestLogging.java</exclude>
@@ -153,7 +154,7 @@
                   <exclude>org.xerial.snappy:snappy-java</exclude>
                   <!-- Only for compilers. -->
                   <exclude>com.google.errorprone:*</exclude>
-                  <!-- Java NIO instead: since Java 24, loading a native library prints a warning. -->
+                  <!-- Java NIO instead: loading a native library prints a warning. -->
                   <exclude>io.netty:netty-transport-*-epoll</exclude>
                   <!-- Only for brokers that send metrics to OpenTelemetry, or answer Prometheus in its binary format. -->
                   <exclude>io.micrometer:micrometer-registry-otlp</exclude>
@@ -181,6 +182,7 @@
                 <relocation><pattern>com.github.luben.zstd.RecyclingBufferPool</pattern><shadedPattern>io.highwater.testkit.zstd.RecyclingBufferPool</shadedPattern></relocation>
                 <relocation><pattern>com.github.luben.zstd.ZstdInputStreamNoFinalizer</pattern><shadedPattern>io.highwater.testkit.zstd.ZstdInputStreamNoFinalizer</shadedPattern></relocation>
                 <relocation><pattern>com.github.luben.zstd.ZstdOutputStreamNoFinalizer</pattern><shadedPattern>io.highwater.testkit.zstd.ZstdOutputStreamNoFinalizer</shadedPattern></relocation>
+                <relocation><pattern>org.apache.kafka.common.utils.internals.ByteBufferUnmapper</pattern><shadedPattern>io.highwater.testkit.IndexUnmapper</shadedPattern></relocation>
                 <relocation><pattern>org.apache.kafka</pattern><shadedPattern>${shaded}.org.apache.kafka</shadedPattern></relocation>
                 <relocation><pattern>org.apache.avro</pattern><shadedPattern>${shaded}.org.apache.avro</shadedPattern></relocation>
                 <relocation><pattern>org.jose4j</pattern><shadedPattern>${shaded}.org.jose4j</shadedPattern></relocation>
@@ -231,7 +233,11 @@
                     <exclude>kafka/kafka-version.properties</exclude>
                     <!-- These would use whatever version of the AWS SDK the application has. -->
                     <exclude>io/highwater/tiering/store/S3*.class</exclude>
-                    <!-- Native code of lz4-java, which also has a version in Java. -->
+                    <!-- IndexUnmapper takes its place. -->
+                    <exclude>org/apache/kafka/common/utils/internals/ByteBufferUnmapper.class</exclude>
+                    <!-- Without these, lz4-java uses its plain Java. The JVM warns about native code and Unsafe. -->
+                    <exclude>net/jpountz/**/*JNI*</exclude>
+                    <exclude>net/jpountz/**/*Unsafe*</exclude>
                     <exclude>**/*.so</exclude>
                     <exclude>**/*.dll</exclude>
                     <exclude>**/*.dylib</exclude>
