@@ -455,7 +455,10 @@ class ArchitectureTest {
                 || (makesPool && !hasFactory);
     }
 
-    /** Waits grow by Kafka's {@code ExponentialBackoff}. Only {@code replication}, which knows no library, has its own. */
+    /**
+     * Pauses grow by {@code Backoff}. Only {@code replication}, which knows no other module, has its own, and the
+     * timeouts of elections grow by another factor.
+     */
     @ParameterizedTest
     @ValueSource(strings = {"storage", "control-plane", "coordination", "tiering", "broker-server", "console", "cli"})
     void nobodyWritesABackOff(String module) throws IOException {
@@ -466,6 +469,11 @@ class ArchitectureTest {
                 assertThat(Files.readAllLines(file).stream().filter(line -> line.contains("2") || line.contains("<<")))
                         .as("%s", file)
                         .noneMatch(doubling.asPredicate());
+                if (!file.endsWith("ElectionTimeouts.java") && !file.endsWith("LeadershipWait.java")) {
+                    assertThat(Files.readString(file).contains("ExponentialBackoff"))
+                            .as("%s uses Kafka's backoff", file)
+                            .isFalse();
+                }
             }
         }
     }

@@ -16,6 +16,15 @@ final class StillClock implements Clock {
         return nowMs.get();
     }
 
+    /** Takes no real time. */
+    @Override
+    public void sleep(long ms) throws InterruptedException {
+        if (Thread.interrupted()) {
+            throw new InterruptedException();
+        }
+        advance(ms);
+    }
+
     void advance(long ms) {
         nowMs.addAndGet(ms);
     }

@@ -1,5 +1,6 @@
 package io.highwater.broker.api;
 
+import io.highwater.scheduling.Backoff;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.concurrent.TimeUnit;
@@ -14,7 +15,6 @@ import org.apache.kafka.common.message.ElectLeadersRequestData;
 import org.apache.kafka.common.message.UpdateFeaturesRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.common.utils.internals.ExponentialBackoff;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +35,7 @@ public final class RetryWait {
     /** A slow case counts for so long. */
     private static final long REMEMBERED_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    private static final ExponentialBackoff BACKOFF = new ExponentialBackoff(1, 2, 50, 0);
+    private static final Backoff BACKOFF = new Backoff(1, 50);
 
     private final Delays delays;
     private volatile long slowUntilNanos;
@@ -98,7 +98,7 @@ public final class RetryWait {
                 return Future.succeededFuture();
             }
             Promise<Void> pause = Promise.promise();
-            delays.after(BACKOFF.backoff(attempts), pause::complete);
+            delays.after(BACKOFF.pauseMs(attempts), pause::complete);
             return pause.future().compose(over -> poll(condition, startNanos, attempts + 1));
         });
     }

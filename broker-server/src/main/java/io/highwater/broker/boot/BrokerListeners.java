@@ -6,6 +6,7 @@ import io.highwater.broker.config.InvalidSettingException;
 import io.highwater.broker.config.ListenerChanges;
 import io.highwater.broker.config.ListenerEndpoint;
 import io.highwater.controlplane.access.PluginThreads;
+import io.highwater.scheduling.Backoff;
 import io.highwater.scheduling.ThreadPool;
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -16,7 +17,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import org.apache.kafka.common.utils.internals.ExponentialBackoff;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 final class BrokerListeners {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerListeners.class);
 
-    private static final ExponentialBackoff BACKOFF = new ExponentialBackoff(250, 2, 10_000, 0);
+    private static final Backoff BACKOFF = new Backoff(250, 10_000);
 
     private final NodeParts node;
     private final RequestRouter router;
@@ -97,7 +97,7 @@ final class BrokerListeners {
                         endpoint.name(),
                         e.getMessage());
             }
-            pause(endpoint, BACKOFF.backoff(failures++));
+            pause(endpoint, BACKOFF.pauseMs(failures++));
             node.live().resolveAgain();
         }
         return null;

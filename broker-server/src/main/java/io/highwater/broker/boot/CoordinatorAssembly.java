@@ -28,6 +28,7 @@ import io.highwater.coordination.group.GroupCoordination;
 import io.highwater.coordination.txn.FencingListener;
 import io.highwater.coordination.txn.TransactionCoordination;
 import io.highwater.scheduling.Clock;
+import io.highwater.scheduling.Retry;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.internals.Topic;
@@ -67,10 +68,10 @@ final class CoordinatorAssembly {
                         controlPlane::image,
                         this::transactions,
                         questions,
-                        node.vertx(),
-                        new CoordinatorClient.Retries(
+                        Retry.every(
                                 atStart.getInt("add.partitions.to.txn.retry.backoff.ms"),
-                                atStart.getInt("add.partitions.to.txn.retry.backoff.max.ms"))),
+                                atStart.getInt("add.partitions.to.txn.retry.backoff.max.ms"),
+                                node.clock())),
                 node.metrics().transactions());
         verifier = new ClearingVerifier(asking, this::markers);
 

@@ -71,8 +71,8 @@ final class ShareAssembly {
         steps.done("the share coordinator", coordinator::close);
         stateTopic = new StateTopicCreation(
                 coordinator::stateTopic, node.controlPlane()::ask, atStart.getInt("request.timeout.ms"));
-        ShareStates states =
-                new ShareStateClient(nodeId, image, coordinator, connections, stateTopic::create, deadlines);
+        ShareStates states = new ShareStateClient(
+                nodeId, image, coordinator, connections, stateTopic::create, deadlines, node.clock());
         LeaderOffsets offsets = new LeaderOffsets(nodeId, image, partitions, connections);
         forGroups = new ShareGroupServices(
                 states, offsets::highWatermarks, offsets::logStarts, HeapBound.SHARE_STATE_REQUESTS.bytes());
@@ -85,6 +85,7 @@ final class ShareAssembly {
                 new DeadLetterProducer(nodeId, partitions, connections),
                 disk,
                 deadlines,
+                node.clock(),
                 metrics,
                 node.network().refusals().counts().deadLetters());
         MemoryBudget memory = node.network().memory();

@@ -33,7 +33,8 @@ final class TieringAssembly {
                 partitions,
                 peers,
                 status.journal(),
-                cache);
+                cache,
+                node.clock());
         steps.done("tiered storage", storage::stop);
         MemoryPool.Holding cached = cache.open(storage);
         long timer = node.vertx()

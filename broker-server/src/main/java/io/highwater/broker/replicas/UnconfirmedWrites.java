@@ -9,6 +9,7 @@ import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.replication.EpochEnd;
 import io.highwater.replication.WriteFate;
+import io.highwater.scheduling.Backoff;
 import io.highwater.scheduling.Clock;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -30,7 +31,6 @@ import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchResponse;
-import org.apache.kafka.common.utils.internals.ExponentialBackoff;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * {@link #follow}.
  */
 public final class UnconfirmedWrites {
-    private static final ExponentialBackoff BACKOFF = new ExponentialBackoff(1, 2, 100, 0);
+    private static final Backoff BACKOFF = new Backoff(1, 100);
     private static final BinaryOperator<EpochEnd> LATER =
             BinaryOperator.maxBy(Comparator.comparingInt(EpochEnd::epoch).thenComparingLong(EpochEnd::offset));
 
@@ -123,7 +123,7 @@ public final class UnconfirmedWrites {
     private synchronized void planRound() {
         if (!isRoundPlanned && !waiting.isEmpty()) {
             isRoundPlanned = true;
-            timer.accept(BACKOFF.backoff(rounds++), this::runRound);
+            timer.accept(BACKOFF.pauseMs(rounds++), this::runRound);
         }
     }
 

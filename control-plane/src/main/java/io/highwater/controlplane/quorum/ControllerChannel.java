@@ -1,6 +1,7 @@
 package io.highwater.controlplane.quorum;
 
 import io.highwater.controlplane.ControlPlaneException;
+import io.highwater.scheduling.Backoff;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -14,7 +15,6 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractResponse;
-import org.apache.kafka.common.utils.internals.ExponentialBackoff;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +25,7 @@ public final class ControllerChannel implements AutoCloseable {
     /** For requests without a timeout. */
     public static final long NO_DEADLINE_MS = Long.MAX_VALUE;
 
-    private static final ExponentialBackoff BACKOFF = new ExponentialBackoff(10, 2, 500, 0);
+    private static final Backoff BACKOFF = new Backoff(10, 500);
 
     /** How often a request without a response looks whether its target has changed. Not every change is announced. */
     private static final long LOOK_AGAIN_MS = 250;
@@ -200,7 +200,7 @@ public final class ControllerChannel implements AutoCloseable {
 
         private void tryLater() {
             int thisTry = ++tries;
-            executor.after(BACKOFF.backoff(failures++), () -> {
+            executor.after(BACKOFF.pauseMs(failures++), () -> {
                 if (tries == thisTry) {
                     attempt();
                 }

@@ -4,12 +4,12 @@ import io.highwater.controlplane.Hosts;
 import io.highwater.controlplane.NodeSettings;
 import io.highwater.controlplane.PeerAddresses;
 import io.highwater.controlplane.SteadyTime;
+import io.highwater.scheduling.Clock;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Node;
@@ -87,11 +87,10 @@ public final class QuorumInquiry {
      * @param clusterId null for any
      */
     public Optional<Leader> awaitLeader(@Nullable String clusterId) {
-        long endNanos = System.nanoTime()
-                + TimeUnit.MILLISECONDS.toNanos(Math.min(MAX_ELECTION_MS, config.registrationTimeoutMs()));
+        long endMs = Clock.SYSTEM.monotonicMs() + Math.min(MAX_ELECTION_MS, config.registrationTimeoutMs());
         return withClient(ANSWER_MS, client -> {
             Optional<Leader> leader = findLeader(client, clusterId);
-            while (leader.isEmpty() && System.nanoTime() - endNanos < 0) {
+            while (leader.isEmpty() && Clock.SYSTEM.monotonicMs() < endMs) {
                 SteadyTime.INSTANCE.sleep(PAUSE_MS);
                 leader = findLeader(client, clusterId);
             }
@@ -125,8 +124,8 @@ public final class QuorumInquiry {
                 .map(node -> client.send(node, MessageRequest.of(request))
                         .thenApply(response -> Optional.of(new Answer(node, (FetchResponseData) response.data())))
                         .exceptionally(unreachable -> Optional.empty())
-                        .toCompletableFuture()
-                        .completeOnTimeout(Optional.empty(), waitMs, TimeUnit.MILLISECONDS))
+                        .toCompletableFuture())
+                .map(answer -> Clock.SYSTEM.completeOnTimeout(answer, Optional.empty(), waitMs))
                 .toList();
         return asked.stream()
                 .flatMap(answer -> answer.join().stream())

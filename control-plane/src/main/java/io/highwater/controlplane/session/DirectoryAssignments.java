@@ -5,6 +5,7 @@ import io.highwater.controlplane.ControlPlaneException;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.controlplane.quorum.ControlExecutor;
 import io.highwater.controlplane.quorum.ControllerChannel;
+import io.highwater.scheduling.Backoff;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -20,7 +21,6 @@ import org.apache.kafka.common.message.AssignReplicasToDirsRequestData;
 import org.apache.kafka.common.message.AssignReplicasToDirsResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractResponse;
-import org.apache.kafka.common.utils.internals.ExponentialBackoff;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,7 +37,7 @@ public final class DirectoryAssignments {
     /** The time to collect assignments for one request, for example those of a new topic. */
     static final long GATHER_MS = 5;
 
-    private static final ExponentialBackoff BACKOFF = new ExponentialBackoff(100, 2, 10_000, 0);
+    private static final Backoff BACKOFF = new Backoff(100, 10_000);
     private static final Logger LOG = LoggerFactory.getLogger(DirectoryAssignments.class);
 
     private final int brokerId;
@@ -215,7 +215,7 @@ public final class DirectoryAssignments {
             sendIn(0);
             return;
         }
-        long backoffMs = BACKOFF.backoff(failures++);
+        long backoffMs = BACKOFF.pauseMs(failures++);
         LOG.info(
                 "the controller has not taken {} directory assignments yet ({}); again in {} ms",
                 sent.size(),

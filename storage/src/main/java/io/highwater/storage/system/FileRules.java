@@ -1,5 +1,7 @@
 package io.highwater.storage.system;
 
+import io.highwater.scheduling.Clock;
+import io.highwater.scheduling.Retry;
 import java.io.IOException;
 import java.io.SyncFailedException;
 import java.nio.channels.ClosedChannelException;
@@ -12,7 +14,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * The differences between the files of Windows and those of other systems. On Windows a directory cannot be opened, and
@@ -27,14 +28,9 @@ public final class FileRules {
     /** For the readers of a closed log to finish, or for a virus scanner. */
     private static final Duration MAX_WAIT_FOR_READERS = Duration.ofSeconds(OF_WINDOWS ? 10 : 0);
 
-    private static final Duration PAUSE = Duration.ofMillis(10);
+    private static final long PAUSE_MS = 10;
 
     private FileRules() {}
-
-    /** A change of files. */
-    interface Change<T> {
-        T run() throws IOException;
-    }
 
     /**
      * Fsyncs a directory, so that files created, renamed or deleted in it stay so after a crash. Does nothing on Windows.
@@ -89,24 +85,14 @@ public final class FileRules {
         }
     }
 
-    static <T> T whileDenied(Change<T> change, Duration maxWait) throws IOException {
-        long startNanos = System.nanoTime();
-        while (true) {
-            try {
-                return change.run();
-            } catch (FileSystemException e) {
-                if (System.nanoTime() - startNanos >= maxWait.toNanos() || !mayEndWithReaders(e)) {
-                    throw e;
-                }
-                LockSupport.parkNanos(PAUSE.toNanos());
-            }
-        }
+    static <T> T whileDenied(Retry.Call<T> change, Duration maxWait) throws IOException {
+        return Retry.every(PAUSE_MS, maxWait.toMillis(), Clock.SYSTEM).call(change, FileRules::mayEndWithReaders);
     }
 
     /** A deleted file can stay in its directory until its last reader has gone. */
-    private static boolean mayEndWithReaders(FileSystemException e) {
+    private static boolean mayEndWithReaders(IOException e) {
         return e instanceof AccessDeniedException
                 || e instanceof DirectoryNotEmptyException
-                || SystemError.FILE_IN_USE.causes(e);
+                || (e instanceof FileSystemException && SystemError.FILE_IN_USE.causes(e));
     }
 }

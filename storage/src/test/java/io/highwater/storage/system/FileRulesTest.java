@@ -3,6 +3,7 @@ package io.highwater.storage.system;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.highwater.scheduling.Retry;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryNotEmptyException;
@@ -58,7 +59,7 @@ class FileRulesTest {
                 .isInstanceOf(NoSuchFileException.class);
     }
 
-    private FileRules.Change<Boolean> failing(int times, IOException error) {
+    private Retry.Call<Boolean> failing(int times, IOException error) {
         return () -> {
             if (attempts.incrementAndGet() <= times) {
                 throw error;

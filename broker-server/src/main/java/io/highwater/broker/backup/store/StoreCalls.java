@@ -1,5 +1,6 @@
 package io.highwater.broker.backup.store;
 
+import io.highwater.scheduling.Backoff;
 import io.highwater.scheduling.Clock;
 import io.highwater.scheduling.ThreadPool;
 import io.highwater.scheduling.Threads;
@@ -16,14 +17,13 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
-import org.apache.kafka.common.utils.internals.ExponentialBackoff;
 
 /**
  * Runs the calls to a store on threads of their own, so that no caller waits for ever, and repeats them after transient
  * failures. Any thread.
  */
 public final class StoreCalls {
-    private static final ExponentialBackoff PAUSES = new ExponentialBackoff(100, 2, 5_000, 0.2);
+    private static final Backoff PAUSES = new Backoff(100, 5_000, 0.2);
 
     private final ObjectStore objects;
     private final Duration limit;
@@ -104,7 +104,7 @@ public final class StoreCalls {
                         if (!isTransient(objects, failure) || pool.isShutdown()) {
                             throw failure;
                         }
-                        Thread.sleep(Math.min(PAUSES.backoff(failures), timeLeftAfter(failure)));
+                        Thread.sleep(Math.min(PAUSES.pauseMs(failures), timeLeftAfter(failure)));
                         result = start(work);
                     }
                 }

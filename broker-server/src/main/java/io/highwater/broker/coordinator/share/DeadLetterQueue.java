@@ -10,6 +10,7 @@ import io.highwater.controlplane.access.ErrorAnswers;
 import io.highwater.coordination.delivery.DeadLetters;
 import io.highwater.scheduling.Clock;
 import io.highwater.scheduling.Deadlines;
+import io.highwater.scheduling.Retry;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -46,7 +47,8 @@ public final class DeadLetterQueue {
     private final DeadLetterTopics topics;
     private final DeadLetterProducer producer;
     private final DiskWorkers disk;
-    private final Retries retries;
+    private final Deadlines deadlines;
+    private final Retry retry;
     private final ShareMetrics metrics;
     private final LostDeadLetters lost;
 
@@ -66,13 +68,15 @@ public final class DeadLetterQueue {
             DeadLetterProducer producer,
             DiskWorkers disk,
             Deadlines deadlines,
+            Clock clock,
             ShareMetrics metrics,
             LostDeadLetters lost) {
         this.settings = settings;
         this.topics = topics;
         this.producer = producer;
         this.disk = disk;
-        this.retries = new Retries(deadlines, Clock.SYSTEM, ROUND_MS);
+        this.deadlines = deadlines;
+        this.retry = new Retry(clock, ShareStateClient.BACKOFF, ROUND_MS);
         this.metrics = metrics;
         this.lost = lost;
     }
@@ -85,9 +89,10 @@ public final class DeadLetterQueue {
      */
     CompletableFuture<List<DeadLetters>> write(
             String group, Partition source, List<DeadLetters> letters, BooleanSupplier isWanted) {
-        return retries.run(
+        return retry.untilAsync(
+                        Alarm.timerOf(deadlines),
                         () -> attempt(group, source, letters),
-                        attempt -> isWanted.getAsBoolean() && attempt.mustBeRepeated())
+                        attempt -> !isWanted.getAsBoolean() || !attempt.mustBeRepeated())
                 .thenApply(attempt -> {
                     if (attempt.error().isSuccess()) {
                         metrics.deadLettersWritten(count(attempt.letters()));

@@ -11,8 +11,10 @@ import io.highwater.coordination.share.ShareState;
 import io.highwater.coordination.share.ShareStates;
 import io.highwater.coordination.share.StateRequest;
 import io.highwater.coordination.share.StateResponses;
+import io.highwater.scheduling.Backoff;
 import io.highwater.scheduling.Clock;
 import io.highwater.scheduling.Deadlines;
+import io.highwater.scheduling.Retry;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -33,12 +35,16 @@ public final class ShareStateClient implements ShareStates {
             Errors.NETWORK_EXCEPTION,
             Errors.UNKNOWN_TOPIC_OR_PARTITION);
 
+    /** For a leader or coordinator that may be moving. */
+    static final Backoff BACKOFF = new Backoff(10, 500);
+
     private final int nodeId;
     private final Supplier<ClusterImage> image;
     private final ShareCoordination local;
     private final RemoteStates remote;
     private final Runnable createStateTopic;
-    private final Retries retries;
+    private final Deadlines deadlines;
+    private final Retry retry;
 
     /** @param createStateTopic does not wait */
     public ShareStateClient(
@@ -47,18 +53,21 @@ public final class ShareStateClient implements ShareStates {
             ShareCoordination local,
             GroupConnections connections,
             Runnable createStateTopic,
-            Deadlines deadlines) {
+            Deadlines deadlines,
+            Clock clock) {
         this.nodeId = nodeId;
         this.image = image;
         this.local = local;
         this.remote = new RemoteStates(connections);
         this.createStateTopic = createStateTopic;
-        this.retries = new Retries(deadlines, Clock.SYSTEM, MAX_RETRY_MS);
+        this.deadlines = deadlines;
+        this.retry = new Retry(clock, BACKOFF, MAX_RETRY_MS);
     }
 
     @Override
     public CompletableFuture<ShareState> ask(StateRequest request, ShareState partition) {
-        return retries.run(() -> askOnce(request, partition), this::isPassing);
+        return retry.untilAsync(
+                Alarm.timerOf(deadlines), () -> askOnce(request, partition), state -> !isPassing(state));
     }
 
     /** The coordinator may learn of a topic later than this broker. */

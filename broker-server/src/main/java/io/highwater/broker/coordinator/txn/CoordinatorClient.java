@@ -7,8 +7,8 @@ import io.highwater.controlplane.PartitionView;
 import io.highwater.controlplane.TopicView;
 import io.highwater.coordination.runtime.StateTopic;
 import io.highwater.coordination.txn.TransactionCoordination;
+import io.highwater.scheduling.Retry;
 import io.vertx.core.Future;
-import io.vertx.core.Vertx;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,35 +31,25 @@ public final class CoordinatorClient implements TransactionVerifier {
     private final Supplier<ClusterImage> image;
     private final Supplier<TransactionCoordination> here;
     private final PeerRequests brokers;
-    private final Vertx vertx;
-    private final Retries retries;
-
-    /**
-     * When the transaction before this one still ends, the coordinator is asked again.
-     *
-     * @param everyMs {@code add.partitions.to.txn.retry.backoff.ms}
-     * @param maxMs {@code add.partitions.to.txn.retry.backoff.max.ms}, for all attempts together
-     */
-    public record Retries(int everyMs, int maxMs) {}
+    private final Retry retry;
 
     /**
      * Has no state of its own.
      *
      * @param here the coordinator on this broker, which is created later
+     * @param retry asks again while the transaction before this one still ends
      */
     public CoordinatorClient(
             int nodeId,
             Supplier<ClusterImage> image,
             Supplier<TransactionCoordination> here,
             PeerRequests brokers,
-            Vertx vertx,
-            Retries retries) {
+            Retry retry) {
         this.nodeId = nodeId;
         this.image = image;
         this.here = here;
         this.brokers = brokers;
-        this.vertx = vertx;
-        this.retries = retries;
+        this.retry = retry;
     }
 
     @Override
@@ -75,7 +65,10 @@ public final class CoordinatorClient implements TransactionVerifier {
                 .setProducerEpoch(producerEpoch)
                 .setVerifyOnly(!adds);
         partitions.forEach(partition -> add(question, partition));
-        return ask(question, partitions, adds ? retries.maxMs() / retries.everyMs() : 0);
+        return Future.fromCompletionStage(retry.untilAsync(
+                retry.clock()::after,
+                () -> askOnce(question, partitions).toCompletionStage(),
+                errors -> !adds || !errors.containsValue(Errors.CONCURRENT_TRANSACTIONS)));
     }
 
     private static void add(AddPartitionsToTxnTransaction question, TopicPartition partition) {
@@ -85,16 +78,6 @@ public final class CoordinatorClient implements TransactionVerifier {
             question.topics().add(topic);
         }
         topic.partitions().add(partition.partition());
-    }
-
-    private Future<Map<TopicPartition, Errors>> ask(
-            AddPartitionsToTxnTransaction question, List<TopicPartition> partitions, int retriesLeft) {
-        return askOnce(question, partitions).compose(errors -> {
-            if (retriesLeft == 0 || !errors.containsValue(Errors.CONCURRENT_TRANSACTIONS)) {
-                return Future.succeededFuture(errors);
-            }
-            return vertx.timer(retries.everyMs()).compose(passed -> ask(question, partitions, retriesLeft - 1));
-        });
     }
 
     private Future<Map<TopicPartition, Errors>> askOnce(

@@ -3,13 +3,13 @@ package io.highwater.broker.replicas.fetcher;
 import io.highwater.broker.partition.FollowerSide;
 import io.highwater.broker.partition.Partition;
 import io.highwater.replication.FetchPosition;
+import io.highwater.scheduling.Backoff;
 import io.vertx.core.Future;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.utils.internals.ExponentialBackoff;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -171,8 +171,8 @@ final class FollowedPartition {
      *
      * @return whether to log this: it is the first error of its kind
      */
-    boolean failed(Errors error, long nowMs, ExponentialBackoff backoff) {
-        retryAtMs = nowMs + backoff.backoff(failures++);
+    boolean failed(Errors error, long nowMs, Backoff backoff) {
+        retryAtMs = nowMs + backoff.pauseMs(failures++);
         changed();
         boolean news = error != lastError;
         lastError = error;

@@ -230,7 +230,7 @@ final class LeaderConnector {
 
     private void retryLater(Throwable cause, Outcome outcome) {
         unreachable = true;
-        long waitMs = LinkTimeouts.isTimeout(cause) ? 0 : settings.backoff().backoff(failures);
+        long waitMs = LinkTimeouts.isTimeout(cause) ? 0 : settings.backoff().pauseMs(failures);
         failures++;
         var unused = clock.schedule(
                 loop,

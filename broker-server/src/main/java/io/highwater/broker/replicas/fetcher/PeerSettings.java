@@ -1,7 +1,7 @@
 package io.highwater.broker.replicas.fetcher;
 
 import io.highwater.broker.config.BrokerConfig;
-import org.apache.kafka.common.utils.internals.ExponentialBackoff;
+import io.highwater.scheduling.Backoff;
 
 /**
  * Settings for fetching from other brokers.
@@ -46,8 +46,8 @@ public record PeerSettings(
     }
 
     /** The waits after failures in a row. */
-    ExponentialBackoff backoff() {
-        return new ExponentialBackoff(FIRST_BACKOFF_MS, 2, backoffMs, 0);
+    Backoff backoff() {
+        return new Backoff(FIRST_BACKOFF_MS, backoffMs);
     }
 
     /** The maximum size of a response, and so the memory that a connection may need. */

@@ -2,6 +2,7 @@ package io.highwater.broker.replicas.tier;
 
 import io.highwater.controlplane.ControlPlane;
 import io.highwater.controlplane.TieredIndex;
+import io.highwater.scheduling.Clock;
 import java.io.IOException;
 import java.util.Map;
 import java.util.TreeMap;
@@ -25,18 +26,21 @@ final class IndexSettings {
     private static final long PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final ControlPlane controlPlane;
+    private final Clock clock;
     private String lastFailure = "";
-    private long nextAttemptNanos = System.nanoTime();
+    private long nextAttemptNanos;
 
-    IndexSettings(ControlPlane controlPlane) {
+    IndexSettings(ControlPlane controlPlane, Clock clock) {
         this.controlPlane = controlPlane;
+        this.clock = clock;
+        nextAttemptNanos = clock.nanos();
     }
 
     /** A failure is logged, and stops nothing: a broker that may not alter the topic has to go on as it is. */
     void mend() {
         Map<String, String> lacking = new TreeMap<>(TieredIndex.SAFE_SETTINGS);
         lacking.entrySet().removeAll(controlPlane.image().config(INDEX).entrySet());
-        if (lacking.isEmpty() || System.nanoTime() - nextAttemptNanos < 0) {
+        if (lacking.isEmpty() || clock.nanos() - nextAttemptNanos < 0) {
             return;
         }
         try {
@@ -53,7 +57,7 @@ final class IndexSettings {
                         e.getMessage());
             }
             lastFailure = e.toString();
-            nextAttemptNanos = System.nanoTime() + PAUSE_NANOS;
+            nextAttemptNanos = clock.nanos() + PAUSE_NANOS;
         }
     }
 

@@ -5,13 +5,13 @@ import io.highwater.controlplane.ControlPlane;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.controlplane.TopicView;
 import io.highwater.coordination.runtime.StateTopicSettings;
+import io.highwater.scheduling.Clock;
+import io.highwater.scheduling.Retry;
 import io.highwater.tiering.metadata.MetadataTopic;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
@@ -46,19 +46,27 @@ final class MetadataTopicClient implements MetadataTopic {
     private final IndexSettings indexSettings;
     private final Calls reads;
     private final Calls writes;
+    private final Clock clock;
     private volatile boolean stopped;
 
     private interface Request<T> {
         T sendTo(PartitionView partition) throws IOException;
     }
 
-    MetadataTopicClient(int nodeId, ControlPlane controlPlane, StateTopicSettings settings, Calls reads, Calls writes) {
+    MetadataTopicClient(
+            int nodeId,
+            ControlPlane controlPlane,
+            StateTopicSettings settings,
+            Calls reads,
+            Calls writes,
+            Clock clock) {
         this.nodeId = nodeId;
         this.controlPlane = controlPlane;
         this.settings = settings;
-        this.indexSettings = new IndexSettings(controlPlane);
+        this.indexSettings = new IndexSettings(controlPlane, clock);
         this.reads = reads;
         this.writes = writes;
+        this.clock = clock;
     }
 
     /** Nothing is sent again from now on. */
@@ -105,7 +113,7 @@ final class MetadataTopicClient implements MetadataTopic {
     public long append(int index, byte[] value) throws IOException {
         return toLeader(index, partition -> {
             MemoryRecords records =
-                    MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(System.currentTimeMillis(), value));
+                    MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(clock.wallMs(), value));
             var only = writes.ask(
                     partition.leader(), PeerRequest.produce(partition.topicIdPartition(), records, TIMEOUT_MS));
             Calls.check(partition.leader(), partition.topicPartition(), only.errorCode());
@@ -169,17 +177,7 @@ final class MetadataTopicClient implements MetadataTopic {
     }
 
     private <T> T toLeader(int index, Request<T> request) throws IOException {
-        long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(RETRY_MS);
-        while (true) {
-            try {
-                return request.sendTo(led(index));
-            } catch (IOException e) {
-                if (stopped || System.nanoTime() - endNanos >= 0) {
-                    throw e;
-                }
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(PAUSE_MS));
-            }
-        }
+        return Retry.every(PAUSE_MS, RETRY_MS, clock).call(() -> request.sendTo(led(index)), _ -> !stopped);
     }
 
     private PartitionView led(int index) throws IOException {

@@ -15,6 +15,7 @@ import io.highwater.broker.replicas.Partitions;
 import io.highwater.controlplane.ControlPlane;
 import io.highwater.coordination.runtime.StateTopicSettings;
 import io.highwater.replication.FetchPosition;
+import io.highwater.scheduling.Clock;
 import io.highwater.storage.log.SharedLog;
 import io.highwater.tiering.RemoteStatus;
 import io.highwater.tiering.Tiering;
@@ -58,7 +59,8 @@ public final class TieredStorage implements RemoteLogs {
             Supplier<Partitions> partitions,
             Function<String, PeerRequests> peers,
             Journal journal,
-            MemoryPool cache) {
+            MemoryPool cache,
+            Clock clock) {
         BrokerConfig atStart = config.current();
         topicSettings = TierSettings.metadataTopic(atStart);
         this.config = config;
@@ -67,7 +69,7 @@ public final class TieredStorage implements RemoteLogs {
         cache.setMaxBytes(settings.cacheBytes());
         reads = new Calls(peers.apply("tiering-reads"));
         writes = new Calls(peers.apply("tiering-writes"));
-        topic = new MetadataTopicClient(atStart.nodeId(), controlPlane, topicSettings, reads, writes);
+        topic = new MetadataTopicClient(atStart.nodeId(), controlPlane, topicSettings, reads, writes, clock);
         tiering = Tiering.open(
                 atStart.raw(),
                 clusterId,

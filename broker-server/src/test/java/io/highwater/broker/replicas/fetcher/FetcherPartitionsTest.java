@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.partition.PartitionRoom;
 import io.highwater.replication.LeaderAnswer;
+import io.highwater.scheduling.Backoff;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -17,7 +18,6 @@ import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
-import org.apache.kafka.common.utils.internals.ExponentialBackoff;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -151,7 +151,7 @@ class FetcherPartitionsTest {
             }
             case ERROR -> {
                 hasFailed = true;
-                followed.failed(Errors.CORRUPT_MESSAGE, 0, new ExponentialBackoff(BACKOFF_MS, 2, BACKOFF_MS, 0));
+                followed.failed(Errors.CORRUPT_MESSAGE, 0, new Backoff(BACKOFF_MS, BACKOFF_MS));
             }
             case THROTTLE -> isThrottled = !isThrottled;
             case LAG -> setLag(!lags);

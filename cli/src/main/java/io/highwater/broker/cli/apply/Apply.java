@@ -8,6 +8,7 @@ import io.highwater.broker.cli.balance.BalanceClient;
 import io.highwater.broker.cli.client.ClusterConnection;
 import io.highwater.coordination.history.Phrases;
 import io.highwater.scheduling.Clock;
+import io.highwater.scheduling.Retry;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.List;
@@ -99,19 +100,18 @@ public final class Apply {
     }
 
     private Differences validated() throws ExecutionException, InterruptedException {
-        long endMs = Clock.SYSTEM.monotonicMs() + connection.timeoutMs();
+        Retry.Pauses pauses = polls().begin();
         while (true) {
             Mistakes mistakes = new Mistakes(file.name());
             Mistakes onlyOfChanges = options.dryRun() ? new Mistakes(file.name()) : mistakes;
             Differences all = compare(mistakes);
             boolean isCurrent = new Validation(requests(true), reader.factors, mistakes, onlyOfChanges).check(all);
-            if (isCurrent || Clock.SYSTEM.monotonicMs() >= endMs) {
+            if (isCurrent || !pauses.pause()) {
                 checkFlags(all, onlyOfChanges);
                 mistakes.throwIfAny();
                 onlyOfChanges.lines().forEach(line -> err.println("Without --dry-run: " + line));
                 return all;
             }
-            Thread.sleep(POLL_MS);
         }
     }
 
@@ -176,14 +176,11 @@ public final class Apply {
 
     /** Compares until the broker shows this, or the client's timeout is over. What new ACLs hide is no difference. */
     private Differences await(Predicate<Differences> isShown) throws InterruptedException {
-        long endMs = Clock.SYSTEM.monotonicMs() + connection.timeoutMs();
-        while (true) {
-            Differences now = compare(new Mistakes(file.name()));
-            if (isShown.test(now) || Clock.SYSTEM.monotonicMs() >= endMs) {
-                return now;
-            }
-            Thread.sleep(POLL_MS);
-        }
+        return polls().until(() -> compare(new Mistakes(file.name())), isShown);
+    }
+
+    private Retry polls() {
+        return Retry.every(POLL_MS, connection.timeoutMs(), Clock.SYSTEM);
     }
 
     private Differences compare(Mistakes mistakes) throws InterruptedException {

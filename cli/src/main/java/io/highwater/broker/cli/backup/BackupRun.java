@@ -10,14 +10,15 @@ import io.highwater.broker.boot.StartRefusedException;
 import io.highwater.broker.cli.client.ClusterConnection;
 import io.highwater.broker.cli.client.ClusterConnection.Cluster;
 import io.highwater.coordination.history.Phrases;
+import io.highwater.scheduling.Backoff;
 import io.highwater.scheduling.Clock;
+import io.highwater.scheduling.Retry;
 import java.io.IOException;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.utils.internals.ExponentialBackoff;
 import org.jspecify.annotations.Nullable;
 
 /** Leads all brokers through the steps of a backup, and begins again while the cluster is not ready. */
@@ -25,7 +26,7 @@ public final class BackupRun {
     /** How often the time to wait can begin. */
     private static final int MAX_WAITS = 100;
 
-    private static final ExponentialBackoff PAUSES = new ExponentialBackoff(500, 2, 8_000, 0.2);
+    private static final Backoff PAUSES = new Backoff(500, 8_000, 0.2);
 
     private final ClusterConnection connection;
     private final BackupConsole console;
@@ -47,8 +48,8 @@ public final class BackupRun {
      * @throws IOException with the reason of the last failure
      */
     public Manifest run() throws IOException, InterruptedException {
-        long giveUpAtMs = 0;
-        int failures = 0;
+        Retry retry = new Retry(Clock.SYSTEM, PAUSES, options.waitMs());
+        Retry.Pauses pauses = null;
         int waits = 0;
         while (true) {
             long beganMs = Clock.SYSTEM.monotonicMs();
@@ -56,18 +57,17 @@ public final class BackupRun {
             try {
                 return attempt(describe());
             } catch (BackupAttempt.Refusal e) {
-                long nowMs = Clock.SYSTEM.monotonicMs();
-                boolean hasGoneFar = nowMs - beganMs > options.waitMs() && uploadedBytes > uploadedBefore;
-                if (waits == 0 || (hasGoneFar && waits < MAX_WAITS)) {
-                    giveUpAtMs = nowMs + options.waitMs();
-                    failures = 0;
+                boolean hasGoneFar =
+                        Clock.SYSTEM.monotonicMs() - beganMs > options.waitMs() && uploadedBytes > uploadedBefore;
+                if (pauses == null || (hasGoneFar && waits < MAX_WAITS)) {
+                    pauses = retry.begin();
                     waits++;
                 }
-                if (!e.isRetriable || nowMs >= giveUpAtMs) {
+                if (!e.isRetriable || pauses.isOver()) {
                     throw new IOException("the backup has failed: " + e.getMessage(), e);
                 }
                 console.note("Trying again: " + e.getMessage());
-                Thread.sleep(Math.min(PAUSES.backoff(failures++), giveUpAtMs - nowMs));
+                pauses.pause();
             }
         }
     }

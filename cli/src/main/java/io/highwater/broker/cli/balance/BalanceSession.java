@@ -10,6 +10,7 @@ import io.highwater.broker.cluster.balance.plan.PlanPreview;
 import io.highwater.broker.cluster.balance.plan.StopCheck;
 import io.highwater.broker.cluster.balance.state.StoredMoves;
 import io.highwater.scheduling.Clock;
+import io.highwater.scheduling.Retry;
 import java.io.PrintStream;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -73,10 +74,7 @@ public final class BalanceSession {
                 broker == null
                         ? BalanceCommand.of(Kind.CANCEL_BALANCE, 0)
                         : BalanceCommand.of(Kind.CANCEL_DRAIN, broker));
-        long endMs = Clock.SYSTEM.monotonicMs() + CORDON_MS / 2;
-        while (isStillAffected(broker, client.status()) && Clock.SYSTEM.monotonicMs() < endMs) {
-            Thread.sleep(POLL_MS);
-        }
+        Retry.every(POLL_MS, CORDON_MS / 2, Clock.SYSTEM).until(() -> !isStillAffected(broker, client.status()));
         printer.say("The request is cancelled. Replicas that have moved stay where they are.");
         return status();
     }
@@ -94,19 +92,19 @@ public final class BalanceSession {
 
     /** Asks until the node can stop, for at most {@code waitMs}. */
     public int canStop(int node, long waitMs) throws InterruptedException {
-        long endMs = Clock.SYSTEM.monotonicMs() + waitMs;
+        Retry.Pauses pauses = Retry.every(2 * POLL_MS, waitMs, Clock.SYSTEM).begin();
         String told = "";
         while (true) {
             String reason;
             try {
                 StopCheck check = client.ask(BalanceCommand.of(Kind.CAN_STOP, node), StopCheck.class);
-                if (check.canStop() || Clock.SYSTEM.monotonicMs() >= endMs) {
+                if (check.canStop() || pauses.isOver()) {
                     printer.stopCheck(check);
                     return check.canStop() ? 0 : NOT_NOW;
                 }
                 reason = String.join(" ", check.reasons());
             } catch (BalanceClient.Failure e) {
-                if (!e.mayPass || Clock.SYSTEM.monotonicMs() >= endMs) {
+                if (!e.mayPass || pauses.isOver()) {
                     throw e;
                 }
                 reason = String.valueOf(e.getMessage());
@@ -115,7 +113,7 @@ public final class BalanceSession {
                 printer.say("Waiting. " + reason);
                 told = reason;
             }
-            Thread.sleep(2 * POLL_MS);
+            pauses.pause();
         }
     }
 
@@ -146,7 +144,8 @@ public final class BalanceSession {
      * @param cancel what ends the request
      */
     int follow(Function<BalanceReport, @Nullable Integer> end, String cancel) throws InterruptedException {
-        long advancedMs = Clock.SYSTEM.monotonicMs();
+        Retry polls = Retry.every(POLL_MS, PATIENCE_MS, Clock.SYSTEM);
+        Retry.Pauses pauses = polls.begin();
         MoveStatus last = MoveStatus.IDLE;
         while (true) {
             String trouble = "Nothing can advance.";
@@ -158,7 +157,7 @@ public final class BalanceSession {
                     return code;
                 }
                 if (!report.moves().stalled() && !report.moves().equals(last)) {
-                    advancedMs = Clock.SYSTEM.monotonicMs();
+                    pauses = polls.begin();
                 }
                 last = report.moves();
             } catch (BalanceClient.Failure e) {
@@ -167,11 +166,10 @@ public final class BalanceSession {
                 }
                 trouble = String.valueOf(e.getMessage());
             }
-            if (Clock.SYSTEM.monotonicMs() - advancedMs >= PATIENCE_MS) {
+            if (!pauses.pause()) {
                 printer.say(trouble + " The request stays, and goes on by itself when it can; " + cancel + " ends it.");
                 return NOT_NOW;
             }
-            Thread.sleep(POLL_MS);
         }
     }
 

@@ -1,5 +1,8 @@
 package io.highwater.broker.cli.demo;
 
+import io.highwater.scheduling.Clock;
+import io.highwater.scheduling.Retry;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -50,11 +53,10 @@ public record DemoCluster(String bootstrapServers) {
                 throw new KafkaException(
                         bootstrapServers + " is the cluster " + found + ", not the demo's " + clusterId);
             }
-            while (admin.describeCluster().nodes().get().size() < BROKERS) {
-                if (Instant.now().isAfter(deadline)) {
-                    throw new KafkaException("fewer than " + BROKERS + " brokers run");
-                }
-                Thread.sleep(200);
+            long leftMs = Duration.between(Clock.SYSTEM.now(), deadline).toMillis();
+            if (!Retry.every(200, leftMs, Clock.SYSTEM)
+                    .until(() -> admin.describeCluster().nodes().get().size() >= BROKERS)) {
+                throw new KafkaException("fewer than " + BROKERS + " brokers run");
             }
             Set<String> existing = admin.listTopics().names().get();
             List<NewTopic> missing = Stream.of(

@@ -5,6 +5,7 @@ import io.highwater.broker.cli.local.BackgroundNodes;
 import io.highwater.broker.cli.local.ClusterFolder;
 import io.highwater.broker.cli.local.NodeHttp;
 import io.highwater.broker.cli.local.Polling;
+import io.highwater.scheduling.Retry;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -30,7 +31,7 @@ final class LessonPartition {
         this.http = new NodeHttp(folder);
     }
 
-    void await(String what, Polling.Check check) throws IOException, InterruptedException {
+    void await(String what, Retry.Attempt<Boolean, IOException> check) throws IOException, InterruptedException {
         if (!Polling.until(LessonCluster.MAX_WAIT, check)) {
             throw new StartRefusedException("waited " + LessonCluster.MAX_WAIT.toSeconds() + " s for " + what + ": see "
                     + folder.path() + "/node-*/broker.log");

@@ -1,5 +1,7 @@
 package io.highwater.broker.cli.local;
 
+import io.highwater.scheduling.Clock;
+import io.highwater.scheduling.Retry;
 import java.io.IOException;
 import java.time.Duration;
 
@@ -7,23 +9,11 @@ import java.time.Duration;
 public final class Polling {
     private static final long PAUSE_MS = 100;
 
-    /** It may throw to end the wait. */
-    @FunctionalInterface
-    public interface Check {
-        boolean holds() throws IOException;
-    }
-
     private Polling() {}
 
     /** Whether it held within the limit. */
-    public static boolean until(Duration limit, Check check) throws IOException, InterruptedException {
-        long deadlineNs = System.nanoTime() + limit.toNanos();
-        while (!check.holds()) {
-            if (System.nanoTime() - deadlineNs > 0) {
-                return false;
-            }
-            Thread.sleep(PAUSE_MS);
-        }
-        return true;
+    public static boolean until(Duration limit, Retry.Attempt<Boolean, IOException> check)
+            throws IOException, InterruptedException {
+        return Retry.every(PAUSE_MS, limit.toMillis(), Clock.SYSTEM).until(check);
     }
 }

@@ -2,6 +2,7 @@ package io.highwater.broker.cli.restore;
 
 import io.highwater.broker.boot.Reason;
 import io.highwater.broker.cli.backup.BackupConsole;
+import io.highwater.scheduling.Backoff;
 import io.highwater.scheduling.Clock;
 import java.io.IOException;
 import java.time.Duration;
@@ -9,11 +10,10 @@ import java.util.concurrent.ExecutionException;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.utils.internals.ExponentialBackoff;
 
 /** Repeats a call to the cluster while it fails for a reason that can pass. Any thread. */
 public record ClusterRetries(Duration maxWait, BackupConsole console) {
-    private static final ExponentialBackoff BACKOFF = new ExponentialBackoff(20, 2, 1_000, 0.2);
+    private static final Backoff BACKOFF = new Backoff(20, 1_000, 0.2);
 
     /** The first few are usual, as for a new topic, so they are silent and take place even without a wait. */
     private static final int USUAL_RETRIES = 6;
@@ -42,7 +42,7 @@ public record ClusterRetries(Duration maxWait, BackupConsole console) {
                 if (retries == USUAL_RETRIES) {
                     console.note("Trying again: " + message);
                 }
-                Thread.sleep(BACKOFF.backoff(retries));
+                Clock.SYSTEM.sleep(BACKOFF.pauseMs(retries));
             }
         }
     }
