@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -24,6 +25,13 @@ class HelpTest {
     private static final String BEGIN = "<!-- options: written by HelpTest -->\n";
     private static final String END = "<!-- end of options -->";
     private static final String TABLE = "\n| Option | Meaning |\n| --- | --- |\n";
+
+    /** The manual only names their subcommands. */
+    private static final Set<String> FOR_TRIALS = Set.of("lesson", "cluster");
+
+    /** The pages with their steps explain their options, so the reference describes only those with a default. */
+    private static final Set<String> WITH_STEPS =
+            Set.of("copy", "redrive", "apply", "drain", "balance", "can-stop", "backup", "restore", "rebuild-index");
 
     @Test
     void theHelpOfACommandHasItsOptionsAndNoOthers() {
@@ -130,7 +138,11 @@ class HelpTest {
         for (Command command : Commands.listed().toList()) {
             text.append("\n### highwater %s\n\n`%s`\n\n%s\n"
                     .formatted(command.name, Help.usage(command), Help.sentence(marked(command.summary))));
-            if (command instanceof CommandGroup group) {
+            if (command instanceof CommandGroup group && FOR_TRIALS.contains(command.name)) {
+                text.append(group.parts.stream()
+                        .map(part -> "`" + (part.name + " " + part.operandUsage).strip() + "`")
+                        .collect(Collectors.joining(", ", "\nSubcommands, which `--help` describes: ", ".\n")));
+            } else if (command instanceof CommandGroup group) {
                 text.append("\n| Subcommand | What it does | Options |\n| --- | --- | --- |\n");
                 group.parts.forEach(part -> text.append("| `%s` | %s | %s |\n"
                         .formatted(
@@ -141,21 +153,28 @@ class HelpTest {
                                         .collect(Collectors.joining(", ")))));
             }
             if (!Help.listed(command).isEmpty()) {
-                Map<Boolean, List<Option<?>>> byShared = Help.listed(command).stream()
-                        .collect(Collectors.partitioningBy(option -> shared.contains(row(option))));
-                if (!byShared.get(false).isEmpty()) {
-                    text.append(TABLE);
-                    byShared.get(false).forEach(option -> text.append(row(option)));
-                }
-                if (!byShared.get(true).isEmpty()) {
-                    text.append(byShared.get(true).stream()
-                            .map(option -> "`" + option + "`")
-                            .collect(Collectors.joining(", ", "\n[Shared options](#shared-options): ", ".\n")));
-                }
+                text.append(options(command, shared));
                 text.append("\nExit code: %s.\n".formatted(marked(command.exitCodes)));
             }
         }
         return text.toString();
+    }
+
+    private static String options(Command command, List<String> shared) {
+        StringBuilder rows = new StringBuilder();
+        StringJoiner named = new StringJoiner(", ", "\nOptions that `--help` describes: ", ".\n").setEmptyValue("");
+        StringJoiner ofMany = new StringJoiner(", ", "\n[Shared options](#shared-options): ", ".\n").setEmptyValue("");
+        for (Option<?> option : Help.listed(command)) {
+            String row = row(option);
+            if (shared.contains(row)) {
+                ofMany.add("`" + option + "`");
+            } else if (WITH_STEPS.contains(command.name) && !row.contains("by default")) {
+                named.add("`" + option.usage + "`");
+            } else {
+                rows.append(row);
+            }
+        }
+        return (rows.isEmpty() ? "" : TABLE + rows) + named + ofMany;
     }
 
     /** The rows that are the same for at least three commands. */

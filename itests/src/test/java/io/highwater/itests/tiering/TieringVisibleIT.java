@@ -98,7 +98,7 @@ class TieringVisibleIT {
                         .filter(name ->
                                 name.matches("highwater_tiering_.*|kafka_log_remote_.*|.*topicmetrics_.*remote.*")))
                 .isNotEmpty()
-                .allMatch(name -> document.contains("| `" + name + "` |"));
+                .allMatch(name -> document.contains("| `" + name + "` |") || document.contains("\n" + name + "\n"));
     }
 
     private static JsonObject remote(TestBroker broker) {

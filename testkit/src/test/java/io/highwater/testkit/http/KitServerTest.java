@@ -281,7 +281,7 @@ class KitServerTest {
             String members = Arrays.stream(route.body().getRecordComponents())
                     .map(member -> "`" + member.getName() + "`" + (RequestBodies.isOptional(member) ? "?" : ""))
                     .collect(Collectors.joining(", "));
-            rows.add("| `" + route.name() + "` | " + members + " | " + route.summary() + " |");
+            rows.add("| `" + route.name() + "` | " + members + " |");
         }
 
         assertThat(Files.readString(Path.of("../docs/start/other-languages.md")))
