@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The one queue for work that would hold up an event loop, or whose response may be huge: large requests, descriptions
- * of state, and searches in logs. Clients take turns, and so do the APIs of one client. A connection has at most one
+ * of state, searches in logs, and the work on large responses. Clients take turns, and so do the APIs of one client. A connection has at most one
  * request here, so the connections limit its length. Any thread.
  */
 public final class LongWork implements AutoCloseable {
@@ -55,6 +55,10 @@ public final class LongWork implements AutoCloseable {
     private final long maxResponseBytes;
     private final LongFunction<Executor> after;
     private final TurnQueue queue = new TurnQueue(WORKERS, MemoryBudget.NEXT_TICK);
+
+    /** Apart, because a request may still hold a place in {@link #queue} when its response is ready. */
+    private final TurnQueue computations = new TurnQueue(WORKERS, MemoryBudget.NEXT_TICK);
+
     private final Map<Optional<DirectoryDisk>, TurnQueue> searches = new ConcurrentHashMap<>();
 
     /** The queues limit their number. */
@@ -88,6 +92,15 @@ public final class LongWork implements AutoCloseable {
         return apis;
     }
 
+    /**
+     * Whether a request goes to the controller and may name thousands of things. The thread that handles it may also
+     * get the controller's response, and convert it. Brokers wait for the two exceptions, which are small.
+     */
+    public static boolean isForwarded(ApiKeys api) {
+        return api == ApiKeys.ENVELOPE
+                || (api.forwardable && api != ApiKeys.DESCRIBE_QUORUM && api != ApiKeys.ALLOCATE_PRODUCER_IDS);
+    }
+
     /** What takes turns. */
     public static Object lineOf(Object client, int apiKey) {
         return new Line(client, apiKey);
@@ -102,6 +115,22 @@ public final class LongWork implements AutoCloseable {
                 turn.end();
             }
         });
+    }
+
+    /** Has a worker do work that never waits, for a request that has been handled. */
+    public <T extends @Nullable Object> Future<T> compute(ApiRequest request, Supplier<T> work) {
+        Promise<T> result = Promise.promise();
+        ask(computations, lineOf(request.client().owner(), request.api().id), () -> true, turn -> {
+            Future<T> computed = call(() -> Future.succeededFuture(work.get()));
+            turn.end();
+            computed.onComplete(result);
+        });
+        return result.future();
+    }
+
+    /** Has a worker encode a response that has no records. */
+    public Future<@Nullable ApiMessage> encode(ApiRequest request, ApiMessage response) {
+        return compute(request, () -> PreEncodedMessage.of(response, request.version(), maxResponseBytes));
     }
 
     /**
@@ -184,6 +213,7 @@ public final class LongWork implements AutoCloseable {
     /** The requests that wait for their turn. */
     public int waiting() {
         return queue.waiting()
+                + computations.waiting()
                 + searches.values().stream().mapToInt(TurnQueue::waiting).sum();
     }
 

@@ -129,8 +129,8 @@ final class BrokerRouter {
         new OffsetAnswerWatch(node.metrics().traffic().offsetAnswers(), replicas.partitions(), controlPlane::image)
                 .addTo(routes);
         new CommitWatch(node.metrics().traffic().commits()).addTo(routes);
-        new TopicChangeWatch(node.metrics().traffic().topicChanges(), controlPlane::image).addTo(routes);
-        ClusterApis.encodeLargeResponses(routes, node.network().longWork());
+        new TopicChangeWatch(node.metrics().traffic().topicChanges(), controlPlane::image, cluster.longWork())
+                .addTo(routes);
         return routes.build(node.versions());
     }
 

@@ -27,6 +27,7 @@ import io.highwater.wire.frame.FrameException;
 import io.highwater.wire.frame.FrameGate;
 import io.highwater.wire.frame.LeasedRecords;
 import io.highwater.wire.frame.LimitException;
+import io.highwater.wire.frame.PreEncodedMessage;
 import io.highwater.wire.frame.Request;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -403,7 +404,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
         Future<@Nullable ApiMessage> future;
         if (LongWork.describes(request.api())) {
             future = longWork.respond(request, () -> routeOnWorker(request));
-        } else if (cost.isLarge()) {
+        } else if (cost.isLarge() || LongWork.isForwarded(request.api())) {
             Promise<@Nullable ApiMessage> response = Promise.promise();
             longWork.run(lineOf(request.api().id), () -> routeOnWorker(request).onComplete(response));
             future = response.future();
@@ -482,11 +483,14 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameGate
             LeasedRecords.releaseAll(result.result());
             return;
         }
+        ApiMessage handled = result.result();
+        if (handled != null && PreEncodedMessage.isWorthwhile(handled, inFlight.version())) {
+            longWork.encode(inFlight.toApiRequest(), handled).onComplete(inFlight);
+            return;
+        }
         ApiMessage answer;
         try {
-            answer = result.succeeded()
-                    ? result.result()
-                    : router.answerToFailed(inFlight.toApiRequest(), result.cause());
+            answer = result.succeeded() ? handled : router.answerToFailed(inFlight.toApiRequest(), result.cause());
         } catch (UnanswerableException e) {
             inFlight.end();
             onUnanswerable(inFlight, e);

@@ -63,7 +63,8 @@ class ListenerTest {
                         ApiKeys.METADATA.id,
                         ApiKeys.HEARTBEAT.id,
                         ApiKeys.DESCRIBE_GROUPS.id,
-                        ApiKeys.API_VERSIONS.id);
+                        ApiKeys.API_VERSIONS.id,
+                        ApiKeys.CREATE_TOPICS.id);
     }
 
     @Test

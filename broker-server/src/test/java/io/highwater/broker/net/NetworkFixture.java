@@ -39,6 +39,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.HeartbeatRequestData;
@@ -158,6 +159,7 @@ final class NetworkFixture implements AutoCloseable {
                 .handle(ApiKeys.METADATA, MetadataRequestData.class, AccessRule.everybody(), this::ask)
                 .handle(ApiKeys.DESCRIBE_GROUPS, DescribeGroupsRequestData.class, AccessRule.everybody(), this::ask)
                 .handle(ApiKeys.HEARTBEAT, HeartbeatRequestData.class, AccessRule.everybody(), this::ask)
+                .handle(ApiKeys.CREATE_TOPICS, CreateTopicsRequestData.class, AccessRule.everybody(), this::ask)
                 .offerOnlyTo(ApiKeys.HEARTBEAT, software -> !software.equals("without-heartbeats"))
                 .build(() -> new BrokerVersions("cluster", 1, Map.of(), Map.of(), -1));
     }

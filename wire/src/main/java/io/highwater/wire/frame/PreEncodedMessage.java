@@ -1,7 +1,9 @@
 package io.highwater.wire.frame;
 
 import java.nio.ByteBuffer;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.ByteBufferAccessor;
@@ -19,6 +21,12 @@ import org.apache.kafka.common.protocol.types.Schema;
  * records.
  */
 public final class PreEncodedMessage implements ApiMessage {
+    /** About 20 new topics with their settings, or 800 deleted ones. */
+    private static final int MAX_FIELDS_ON_LOOP = 4_000;
+
+    private static final Set<ApiKeys> OF_RECORDS =
+            EnumSet.of(ApiKeys.PRODUCE, ApiKeys.FETCH, ApiKeys.SHARE_FETCH, ApiKeys.FETCH_SNAPSHOT);
+
     private final ApiMessage message;
     private final short version;
     private byte[] bytes;
@@ -41,6 +49,35 @@ public final class PreEncodedMessage implements ApiMessage {
         byte[] bytes = new byte[size.totalSize()];
         message.write(new ByteBufferAccessor(ByteBuffer.wrap(bytes)), cache, version);
         return new PreEncodedMessage(message, version, bytes);
+    }
+
+    /**
+     * Whether a response has so many fields that an event loop should not encode it. Stops counting there. False for
+     * one that is encoded already, and for the hot APIs, which may have records.
+     */
+    public static boolean isWorthwhile(ApiMessage response, short version) {
+        if (response instanceof PreEncodedMessage || OF_RECORDS.contains(ApiKeys.forId(response.apiKey()))) {
+            return false;
+        }
+        FieldCount fields = new FieldCount();
+        try {
+            response.addSize(fields, new ObjectSerializationCache(), version);
+        } catch (RuntimeException e) {
+            // It has too many fields, or a fault that its encoding will report.
+        }
+        return fields.count > MAX_FIELDS_ON_LOOP;
+    }
+
+    /** Kafka's messages add their sizes field by field. */
+    private static final class FieldCount extends MessageSizeAccumulator {
+        private int count;
+
+        @Override
+        public void addBytes(int size) {
+            if (++count > MAX_FIELDS_ON_LOOP) {
+                throw new LimitException("it has too many fields for an event loop");
+            }
+        }
     }
 
     /** The message that was encoded. */

@@ -1,16 +1,13 @@
 package io.highwater.broker.api.cluster;
 
-import io.highwater.broker.api.LongWork;
 import io.highwater.broker.api.PartitionsPerRequest;
 import io.highwater.broker.api.RequestRouter;
 import io.highwater.broker.api.UnknownTopicIds;
 import io.highwater.controlplane.access.AccessRule;
-import io.vertx.core.Future;
 import org.apache.kafka.common.message.AddRaftVoterRequestData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
-import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeQuorumRequestData;
@@ -27,8 +24,6 @@ import org.apache.kafka.common.protocol.ApiMessage;
 
 /** The handlers of this package. */
 public final class ClusterApis {
-    private static final int MAX_NEW_TOPICS_ON_LOOP = 50;
-
     private ClusterApis() {}
 
     /** Adds them to the router of the brokers' listeners. */
@@ -94,20 +89,6 @@ public final class ClusterApis {
         forward(router, ApiKeys.REMOVE_RAFT_VOTER, RemoveRaftVoterRequestData.class, forwarding);
         forward(router, ApiKeys.UNREGISTER_CONTROLLER, UnregisterControllerRequestData.class, forwarding);
         return router;
-    }
-
-    /**
-     * Has a worker encode the response that lists all settings of many new topics. To be called after all who watch or
-     * delay that response.
-     */
-    public static void encodeLargeResponses(RequestRouter.Builder router, LongWork longWork) {
-        router.around(
-                ApiKeys.CREATE_TOPICS,
-                (request, handler) -> handler.get()
-                        .compose(response -> response instanceof CreateTopicsResponseData created
-                                        && created.topics().size() > MAX_NEW_TOPICS_ON_LOOP
-                                ? longWork.make(request, () -> created)
-                                : Future.succeededFuture(response)));
     }
 
     private static <Q extends ApiMessage> void forward(

@@ -1,6 +1,7 @@
 package io.highwater.broker.api.cluster;
 
 import io.highwater.broker.api.ApiRequest;
+import io.highwater.broker.api.LongWork;
 import io.highwater.broker.api.RetryWait;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.PartitionView;
@@ -10,6 +11,7 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +24,11 @@ import org.jspecify.annotations.Nullable;
  * limits are those of {@link RetryWait}. Any thread.
  */
 public final class LeaderWait {
+    /** A worker checks more, because the timers of a wait run on event loops. */
+    private static final int MAX_TOPICS_ON_LOOP = 50;
+
     private final int nodeId;
+    private final LongWork longWork;
     private final Supplier<ClusterImage> image;
     private final LeadersServing leaders;
     private final RetryWait forLeaders;
@@ -30,6 +36,7 @@ public final class LeaderWait {
 
     public LeaderWait(ClusterServices services) {
         this.nodeId = services.config().current().nodeId();
+        this.longWork = services.longWork();
         this.image = services.controlPlane()::image;
         this.leaders = services.leaders();
         this.forLeaders = new RetryWait(services.delays());
@@ -59,10 +66,7 @@ public final class LeaderWait {
      */
     Future<Void> until(ApiRequest request, List<Changed> topics) {
         Set<Changed> seen = new HashSet<>(); // used by one task after the other
-        return forLeaders.untilTrue(request, () -> {
-            ClusterImage now = image.get();
-            return topics.stream().allMatch(topic -> serves(topic, now, seen));
-        });
+        return untilAll(request, topics, (topic, now) -> serves(topic, now, seen));
     }
 
     /**
@@ -71,10 +75,20 @@ public final class LeaderWait {
      * @return completes when they serve or when the time has passed, never fails
      */
     public Future<Void> untilServing(ApiRequest request, Collection<String> topics) {
-        return forLeaders.untilTrue(request, () -> {
-            ClusterImage now = image.get();
-            return topics.stream().map(now::topic).allMatch(topic -> topic == null || serves(topic));
+        return untilAll(request, topics, (name, now) -> {
+            TopicView topic = now.topic(name);
+            return topic == null || serves(topic);
         });
+    }
+
+    private <T> Future<Void> untilAll(ApiRequest request, Collection<T> topics, BiPredicate<T, ClusterImage> isReady) {
+        Supplier<Boolean> check = () -> {
+            ClusterImage now = image.get();
+            return topics.stream().allMatch(topic -> isReady.test(topic, now));
+        };
+        return topics.size() > MAX_TOPICS_ON_LOOP
+                ? forLeaders.untilConfirmed(request, () -> longWork.compute(request, check))
+                : forLeaders.untilTrue(request, check::get);
     }
 
     /** Completes when any broker is unfenced or the time has passed, never fails. */

@@ -1,6 +1,7 @@
 package io.highwater.broker.api.cluster;
 
 import io.highwater.broker.api.ApiRequest;
+import io.highwater.broker.api.LongWork;
 import io.highwater.broker.api.RequestRouter;
 import io.highwater.broker.inspection.journal.TopicChanges;
 import io.highwater.broker.inspection.journal.TopicChanges.Kind;
@@ -18,16 +19,17 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
 /** Notes who creates topics, adds partitions to them, and deletes them. Any thread. */
-public record TopicChangeWatch(TopicChanges changes, Supplier<ClusterImage> image) {
+public record TopicChangeWatch(TopicChanges changes, Supplier<ClusterImage> image, LongWork longWork) {
     /** After {@link ChangeVisibility}, so that the metadata have a new topic when its response passes here. */
     public void addTo(RequestRouter.Builder router) {
         for (ApiKeys api : List.of(ApiKeys.CREATE_TOPICS, ApiKeys.CREATE_PARTITIONS, ApiKeys.DELETE_TOPICS)) {
             router.around(api, (request, handler) -> {
                 ClusterImage before = image.get();
-                return handler.get().map(response -> {
-                    onResponse(request, response, before);
-                    return response;
-                });
+                return handler.get()
+                        .compose(response -> longWork.<@Nullable ApiMessage>compute(request, () -> {
+                            onResponse(request, response, before);
+                            return response;
+                        }));
             });
         }
     }

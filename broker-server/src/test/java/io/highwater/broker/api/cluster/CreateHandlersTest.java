@@ -33,6 +33,7 @@ class CreateHandlersTest {
     private final FakeControlPlane controlPlane = new FakeControlPlane(ClusterImage.empty());
     private final SteppedDelays later = new SteppedDelays();
     private final Set<String> serving = new HashSet<>();
+    private final Set<String> checkingThreads = new HashSet<>();
 
     @Test
     void theAnswerWaitsUntilEveryLeaderHereServes() {
@@ -143,6 +144,24 @@ class CreateHandlersTest {
         assertThat(answer.result()).isSameAs(grown);
     }
 
+    @Test
+    void aWorkerChecksTheLeadersOfManyTopics() {
+        CreateTopicsResponseData created = new CreateTopicsResponseData();
+        ImageBuilder image = new ImageBuilder();
+        for (int i = 0; i < 1_000; i++) {
+            created.topics().mustAdd(new CreatableTopicResult().setName("t" + i));
+            image.topic(TestCluster.topic("t" + i, 1, 1));
+            serving.add("t" + i + "-0");
+        }
+        controlPlane.image = image.build();
+        controlPlane.answer = CompletableFuture.completedFuture(created);
+
+        Future<ApiMessage> answer = createTopics(new CreateTopicsRequestData().setTimeoutMs(60_000));
+
+        assertThat(answer.toCompletionStage().toCompletableFuture().join()).isSameAs(created);
+        assertThat(checkingThreads).isNotEmpty().allMatch(name -> name.startsWith("highwater-long-work"));
+    }
+
     private Future<ApiMessage> createTopics(CreateTopicsRequestData body) {
         return new CreateTopicsHandler(new Forwarding(controlPlane), leaderWait())
                 .handle(Requests.request(ApiKeys.CREATE_TOPICS, 7, body), body);
@@ -153,7 +172,10 @@ class CreateHandlersTest {
                 "cluster",
                 TestCluster.config(Map.of()),
                 controlPlane,
-                partition -> serving.contains(partition.topic() + "-" + partition.index()),
+                partition -> {
+                    checkingThreads.add(Thread.currentThread().getName());
+                    return serving.contains(partition.topic() + "-" + partition.index());
+                },
                 later,
                 new LongWork(MemoryBudget.ofProcess())));
     }
