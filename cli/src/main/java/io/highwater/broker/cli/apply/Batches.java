@@ -10,15 +10,7 @@ public final class Batches {
     /** The controller writes at most 10,000 records for one request, and brokers take seconds for as many partitions. */
     public static final int MAX_RECORDS = 5_000;
 
-    /** The response lists all settings of each new topic, and the controller does nothing else while it encodes them. */
-    private static final int MAX_NEW_TOPICS = 250;
-
     private Batches() {}
-
-    /** For CreateTopics. */
-    public static <T> List<List<T>> ofNewTopics(Collection<T> topics, ToLongFunction<T> records) {
-        return of(topics, MAX_RECORDS, topic -> Math.max(MAX_RECORDS / MAX_NEW_TOPICS, records.applyAsLong(topic)));
-    }
 
     /** Keeps the order. An item above the limit gets a batch of its own. */
     public static <T> List<List<T>> of(Collection<T> items, long maxWeight, ToLongFunction<T> weight) {

@@ -59,8 +59,9 @@ record ChangeRequests(Admin admin, boolean validateOnly, Consumer<String> progre
     }
 
     List<Refusal> create(List<Topic> topics, Accepted accepted) throws ExecutionException, InterruptedException {
-        List<List<Topic>> batches = Batches.ofNewTopics(
+        List<List<Topic>> batches = Batches.of(
                 topics,
+                Batches.MAX_RECORDS,
                 topic -> 1L
                         + Objects.requireNonNullElse(topic.partitions(), ASSUMED_PARTITIONS)
                         + topic.values().size());

@@ -49,8 +49,9 @@ final class ControllerWrites {
     Map<Item, String> topics(List<Item.Topic> topics, boolean validateOnly) throws IOException {
         BrokerConfig config = broker.config();
         Map<Item, String> refused = new LinkedHashMap<>();
-        for (List<Item.Topic> batch : Batches.ofNewTopics(
+        for (List<Item.Topic> batch : Batches.of(
                 topics,
+                Batches.MAX_RECORDS,
                 topic -> 1L + topic.partitions(config) + topic.wanted().values().size())) {
             refused.putAll(someTopics(batch, validateOnly));
         }
