@@ -151,7 +151,6 @@
       </activation>
       <properties>
         <test.quiet>false</test.quiet>
-        <test.cpuLimit>true</test.cpuLimit>
         <test.timeout>30d</test.timeout>
         <surefire.timeout>0</surefire.timeout>
         <test.skipped.tag />

@@ -24,7 +24,7 @@ enum CallKind {
             "sun.nio.fs.*NativeDispatcher.*",
             "sun.nio.ch.FileChannelImpl.(force|truncate|lock)",
             "java.nio.MappedByteBuffer.(force|load)",
-            "java.net.Inet[46]AddressImpl.*",
+            "java.net.Inet[46]AddressImpl.(lookupAllHostAddr|getHostByAddr|getLocalHostName|isReachable)",
             "sun.nio.ch.NioSocketImpl.*");
 
     /** A lock parks its waiters, but only its holder decides for how long. */
