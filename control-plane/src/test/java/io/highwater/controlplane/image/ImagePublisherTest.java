@@ -25,6 +25,7 @@ import org.apache.kafka.image.MetadataImage;
 import org.apache.kafka.image.MetadataProvenance;
 import org.apache.kafka.image.loader.LogDeltaManifest;
 import org.apache.kafka.raft.LeaderAndEpoch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ImagePublisherTest {
@@ -35,6 +36,7 @@ class ImagePublisherTest {
 
     /** In time that grows with their number, not with its square: that would be a minute. */
     @Test
+    @Tag("measure")
     void allPartitionsOfALargeTopicMayChangeAtOnce() {
         MetadataImage created = publish(MetadataImage.EMPTY, created());
         long startNanos = cpuNanos();

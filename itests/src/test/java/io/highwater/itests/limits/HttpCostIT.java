@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Every route that the node lists, against a heap of 256 MiB: the longest requests, answers that stay unread, requests
  * sent ahead, and clients that hang up.
  */
-@Tag("long")
+@Tag("measure")
 class HttpCostIT {
     private static final String TOPIC = "t".repeat(249);
     private static final String ADMIN = "admin";

@@ -51,7 +51,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A process with the heap of the smallest container, and a limit of the state that is far too high for it. */
-@Tag("long")
+@Tag("measure")
 class SmallHeapIT {
     private static final TopicPartition PARTITION = new TopicPartition("orders", 0);
 
