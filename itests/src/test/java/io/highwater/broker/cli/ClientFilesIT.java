@@ -11,6 +11,7 @@ import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.security.TestCertificate;
 import io.highwater.broker.security.TestCertificates;
 import io.highwater.itests.rig.Ports;
+import io.highwater.itests.rig.RawRequests;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
@@ -28,6 +29,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.CreateTopicsRequest;
+import org.apache.kafka.common.requests.CreateTopicsResponse;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -103,6 +109,7 @@ class ClientFilesIT {
                         + "ssl.endpoint.identification.algorithm=\n");
         ADDRESSES.put("nobody", "127.0.0.1:" + Ports.free(1).get(0));
         start("misadvertised", "PLAINTEXT", "advertised.listeners=OUT://" + ADDRESSES.get("nobody") + "\n");
+        createTopicAt(Objects.requireNonNull(ADDRESSES.get("misadvertised")));
         Files.writeString(directory.resolve("secrets"), "password=tide\n");
     }
 
@@ -183,10 +190,7 @@ class ClientFilesIT {
             if (each.cause() == null) {
                 assertThat(run.out()).as("%s: %s", command, run.err()).contains(reached);
             } else {
-                // The first connection to that node works, and can already show that the topic is missing.
-                boolean mayMissTopic = each.node().equals("misadvertised") && command.equals("consume lines");
-                String alsoTrue = mayMissTopic ? "there is no topic lines" : each.cause();
-                assertThat(run.out() + run.err()).as(command).containsAnyOf(each.cause(), alsoTrue);
+                assertThat(run.out() + run.err()).as(command).contains(each.cause());
                 assertThat(run.err()).as("%s prints no stack trace", command).doesNotContain("\tat ");
                 assertThat(run.exitCode()).as(command).isIn(1, 3);
             }
@@ -271,6 +275,19 @@ class ClientFilesIT {
 
     private static String lines(Map<String, String> settings) {
         return settings.entrySet().stream().map(entry -> entry + "\n").collect(Collectors.joining());
+    }
+
+    /** The first connection to a node with a wrong advertised address works, and could show that the topic is missing. */
+    private static void createTopicAt(String address) {
+        var request = new CreateTopicsRequestData().setTimeoutMs(60_000);
+        request.topics()
+                .mustAdd(new CreatableTopic()
+                        .setName("lines")
+                        .setNumPartitions(1)
+                        .setReplicationFactor((short) 1));
+        var response =
+                RawRequests.ask(address, new CreateTopicsRequest.Builder(request).build(), CreateTopicsResponse.class);
+        assertThat(response.errorCounts()).containsOnlyKeys(Errors.NONE);
     }
 
     private static void start(String name, String protocol, String more) throws IOException {
