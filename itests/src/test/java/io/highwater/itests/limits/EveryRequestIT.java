@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>By default a seeded part runs. {@code -Dhighwater.requests=PATTERN} runs the steps that contain it; {@code .} all.
  * {@code -Dhighwater.requests.part=2/6} runs only the second of every six of these steps.
  */
-@Tag("long")
+@Tag("measure")
 class EveryRequestIT {
     private static final int SEEDED_STEPS = 20;
     private static final int MAX_FAILURES = 20;
