@@ -3,8 +3,8 @@ package io.highwater.itests.leaks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.itests.rig.NodeProcess;
+import io.highwater.itests.rig.ProcessCluster;
 import io.highwater.itests.rig.Scrape;
-import io.highwater.itests.soak.SoakCluster;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -34,9 +34,9 @@ final class Resources {
     private static final List<String> VALUES_IN_MAPS_OF_THE_JVM =
             List.of("java.lang.Object", "jdk.internal.util.WeakReferenceKey");
 
-    private final SoakCluster cluster;
+    private final ProcessCluster cluster;
 
-    Resources(SoakCluster cluster) {
+    Resources(ProcessCluster cluster) {
         this.cluster = cluster;
     }
 
@@ -78,7 +78,7 @@ final class Resources {
     }
 
     private Set<String> series(NodeProcess node) {
-        return Scrape.at(cluster.httpPort(node.id())).series().keySet();
+        return Scrape.at(node.port(ProcessCluster.HTTP)).series().keySet();
     }
 
     private static String histogram(NodeProcess node) throws IOException {
@@ -114,8 +114,9 @@ final class Resources {
                 .toList();
     }
 
+    /** A node without a process runs in this JVM. */
     private static Path proc(NodeProcess node, String entry) {
-        return Path.of("/proc", Long.toString(node.pid()), entry);
+        return Path.of("/proc", node.isRunning() ? Long.toString(node.pid()) : "self", entry);
     }
 
     private static List<Path> list(Path directory) throws IOException {

@@ -70,7 +70,7 @@ record Tenant(String name, String servers, Admin admin) {
             producer.abortTransaction();
             producer.beginTransaction();
             producer.send(new ProducerRecord<>(name, "key", "committed")).get();
-            producer.send(new ProducerRecord<>(LeaksIT.LASTING, "committed")).get();
+            producer.send(new ProducerRecord<>(Tenants.LASTING, "committed")).get();
             producer.commitTransaction();
         } catch (ExecutionException | KafkaException e) {
             // Transactional ids expire within seconds here. On a slow machine this one may go before its producer.

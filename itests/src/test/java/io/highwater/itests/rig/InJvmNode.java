@@ -15,6 +15,7 @@ import io.highwater.broker.config.BrokerConfig;
 import io.highwater.controlplane.format.InitialVoters;
 import java.io.IOException;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
@@ -98,6 +99,12 @@ public final class InJvmNode implements AutoCloseable {
         close();
     }
 
+    /** The node of the last start, once it serves. */
+    public Broker broker() {
+        awaitServing();
+        return Objects.requireNonNull(started().broker);
+    }
+
     public boolean isRunning() {
         return run != null && !run.end.isDone();
     }
@@ -151,6 +158,7 @@ public final class InJvmNode implements AutoCloseable {
         /** Has the reason if the start was refused. */
         private final Background<@Nullable String> end;
 
+        private volatile @Nullable Broker broker;
         private volatile boolean hasServed;
         private volatile boolean isKilled;
 
@@ -170,6 +178,7 @@ public final class InJvmNode implements AutoCloseable {
                 Broker broker = hooks == null
                         ? Broker.start(config, "a test", stop)
                         : Broker.start(config, "a test", stop, hooks);
+                this.broker = broker;
                 hasServed = true;
                 stop.await();
                 if (isKilled) {
@@ -181,6 +190,7 @@ public final class InJvmNode implements AutoCloseable {
             } catch (StartRefusedException e) {
                 return e.getMessage();
             } finally {
+                this.broker = null;
                 root.detachAppender(this);
             }
         }
