@@ -1,5 +1,6 @@
 package io.highwater.tiering;
 
+import io.highwater.scheduling.Clock;
 import io.highwater.tiering.metadata.MetadataTopic;
 import io.highwater.tiering.store.StorePlugins;
 import java.nio.file.Path;
@@ -16,6 +17,6 @@ public final class UnclaimedTiering {
                 host,
                 topic,
                 () -> settings,
-                System::nanoTime);
+                Clock.SYSTEM);
     }
 }

@@ -133,7 +133,7 @@ class ArchitectureTest {
                                 && returnSegments.contains(access.getName()))));
     }
 
-    /** Kafka loads it from the jar of its module. */
+    /** Kafka loads it from the jar of its module. Only for S3 does it also get that of {@code scheduling}. */
     @Test
     void theBuiltInStoreNeedsNoOtherModule() {
         check(noClasses()
@@ -142,6 +142,14 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage(ROOT + "storage.."));
+        check(noClasses()
+                .that()
+                .resideInAPackage(ROOT + "tiering.store..")
+                .and()
+                .haveNameNotMatching(".*\\.(S3Calls|StoreProbe)(\\$.*)?")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage(ROOT + "scheduling.."));
     }
 
     @Test

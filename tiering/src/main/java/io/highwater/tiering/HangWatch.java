@@ -6,13 +6,10 @@ import io.highwater.tiering.access.Activity;
 import io.highwater.tiering.access.RemoteStore;
 import io.highwater.tiering.access.RemoteStore.Call;
 import java.io.IOException;
-import java.util.IdentityHashMap;
-import java.util.List;
+import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentId;
 
@@ -32,45 +29,41 @@ final class HangWatch {
     private static final int MAX_DOUBLINGS = 10;
 
     private final Problems problems;
-    private final LongSupplier nanos;
-    private final Consumer<Call> end;
+    private final RemoteStore store;
     /** How often each work was ended. It gets twice the time at each attempt, so that a slow store makes progress. */
     private final Cache<Work, Integer> endings = Caffeine.newBuilder()
             .maximumSize(MAX_REMEMBERED)
             .executor(Runnable::run)
             .build();
 
-    private IdentityHashMap<Call, Seen> calls = new IdentityHashMap<>();
-
-    private record Seen(long firstNanos, boolean isReported, boolean isEnded) {}
+    private Set<Call> reported = Set.of();
 
     private record Work(Activity activity, RemoteLogSegmentId segment) {}
 
-    /** @param end must not wait */
-    HangWatch(Problems problems, LongSupplier nanos, Consumer<Call> end) {
+    HangWatch(Problems problems, RemoteStore store) {
         this.problems = problems;
-        this.nanos = nanos;
-        this.end = end;
+        this.store = store;
     }
 
     /** The number of calls that were ended, and have kept their threads all the same. */
     int stuck(Activity activity) {
-        return (int) calls.entrySet().stream()
-                .filter(call -> call.getValue().isEnded && call.getKey().activity() == activity)
+        return (int) store.running().stream()
+                .filter(call -> call.guard().isGivenUp() && call.activity() == activity)
                 .count();
     }
 
     /** @param hosted the problems of other partitions are forgotten in each round, so they are reported only once */
-    void check(List<Call> running, Set<TopicIdPartition> hosted) {
-        long now = nanos.getAsLong();
-        IdentityHashMap<Call, Seen> next = new IdentityHashMap<>();
-        for (Call call : running) {
-            Seen seen = calls.getOrDefault(call, new Seen(now, false, false));
+    void check(Set<TopicIdPartition> hosted) {
+        Set<Call> hanging = new HashSet<>();
+        for (Call call : store.running()) {
             TopicIdPartition partition = call.segment().topicIdPartition();
-            long seconds = TimeUnit.NANOSECONDS.toSeconds(now - seen.firstNanos);
+            long seconds = TimeUnit.MILLISECONDS.toSeconds(call.guard().silentMs());
             long maxSeconds = MAX_SECONDS + call.recordBytes() / MIN_BYTES_PER_SECOND;
-            boolean hangs = seconds >= maxSeconds;
-            if (hangs && (!seen.isReported || hosted.contains(partition))) {
+            if (seconds < maxSeconds) {
+                continue;
+            }
+            hanging.add(call);
+            if (!reported.contains(call) || hosted.contains(partition)) {
                 String cause =
                         RemoteStore.nameOf(call.segment()) + ": the store has not answered for " + seconds + " s";
                 // Other reads may succeed meanwhile. Copies and deletions wait, and report their own end.
@@ -80,24 +73,22 @@ final class HangWatch {
                         new IOException(cause),
                         call.activity() == Activity.FETCH ? call : null);
             }
-            next.put(call, new Seen(seen.firstNanos, hangs, seen.isEnded || endIfDue(call, seconds, maxSeconds)));
-        }
-        calls.forEach((call, seen) -> {
-            if (seen.isReported && !next.containsKey(call)) {
-                problems.onEnd(call.segment().topicIdPartition(), call.activity(), call);
+            if (!call.guard().isGivenUp() && !store.endsHungCalls()) {
+                endIfDue(call, seconds, maxSeconds);
             }
-        });
-        calls = next;
+        }
+        reported.stream()
+                .filter(call -> !hanging.contains(call))
+                .forEach(call -> problems.onEnd(call.segment().topicIdPartition(), call.activity(), call));
+        reported = hanging;
     }
 
-    private boolean endIfDue(Call call, long seconds, long maxSeconds) {
+    private void endIfDue(Call call, long seconds, long maxSeconds) {
         Work work = new Work(call.activity(), call.segment().remoteLogSegmentId());
         int before = Objects.requireNonNullElse(endings.getIfPresent(work), 0);
-        if (seconds < (2 * maxSeconds) << before) {
-            return false;
+        if (seconds >= (2 * maxSeconds) << before) {
+            endings.put(work, Math.min(before + 1, MAX_DOUBLINGS));
+            call.guard().giveUp();
         }
-        endings.put(work, Math.min(before + 1, MAX_DOUBLINGS));
-        end.accept(call);
-        return true;
     }
 }

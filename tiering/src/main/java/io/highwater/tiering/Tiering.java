@@ -1,5 +1,6 @@
 package io.highwater.tiering;
 
+import io.highwater.scheduling.Clock;
 import io.highwater.scheduling.ThreadPool;
 import io.highwater.scheduling.Threads;
 import io.highwater.storage.log.RemoteEnd;
@@ -36,7 +37,6 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
@@ -71,21 +71,21 @@ public final class Tiering implements AutoCloseable {
             TieringHost host,
             MetadataTopic topic,
             Supplier<TieringSettings> settings,
-            LongSupplier nanos) {
+            Clock clock) {
         TieringSettings atStart = settings.get();
         this.settings = settings;
-        store = new RemoteStore(manager);
+        store = new RemoteStore(manager, clock);
         problems = new Problems(host);
-        rounds = new Rounds(host, topic, store, claim, settings, problems, nanos);
-        hangs = new HangWatch(problems, nanos, this::end);
+        rounds = new Rounds(host, topic, store, claim, settings, problems, clock::nanos);
+        hangs = new HangWatch(problems, store);
         readers = new ThreadPool("highwater-tiering-read", atStart.readerThreads(), atStart.maxWaitingReads());
         reader = new RemoteReader(
                 store,
                 readers,
-                new ByteQuota(() -> settings.get().fetchBytesPerSecond(), nanos),
+                new ByteQuota(() -> settings.get().fetchBytesPerSecond(), clock::nanos),
                 atStart.cacheBytes(),
                 atStart.maxBatchBytes(),
-                () -> TimeUnit.NANOSECONDS.toMillis(nanos.getAsLong()));
+                clock::monotonicMs);
         rebuilds = new Workers("tiering-rebuild", atStart.metadataThreads());
     }
 
@@ -96,20 +96,21 @@ public final class Tiering implements AutoCloseable {
             List<Path> logDirectories,
             TieringHost host,
             MetadataTopic topic,
-            Supplier<TieringSettings> settings) {
+            Supplier<TieringSettings> settings,
+            Clock clock) {
         RemoteStorageManager manager = StorePlugins.open(
                 brokerSettings, settings.get().nodeId(), new IndexedHistory(clusterId, new PastCopies(topic)));
         StoreClaim claim = manager instanceof BuiltInStorage builtIn
                 ? builtIn.claim(clusterId, settings.get().nodeId(), host::processOf, logDirectories)
                 : null;
-        return new Tiering(manager, claim, host, topic, settings, System::nanoTime);
+        return new Tiering(manager, claim, host, topic, settings, clock);
     }
 
     /** Begins the rounds of copies and deletions. */
     public void start() {
         rounds.start(() -> {
             reader.dropIdle();
-            hangs.check(store.running(), rounds.tiers().keySet());
+            hangs.check(rounds.tiers().keySet());
             resize();
         });
     }
@@ -129,12 +130,6 @@ public final class Tiering implements AutoCloseable {
 
     private int spare(Activity activity) {
         return Math.min(MAX_SPARE_THREADS, hangs.stuck(activity));
-    }
-
-    private void end(RemoteStore.Call call) {
-        if (!store.endsHungCalls()) {
-            runAside(call::end);
-        }
     }
 
     /** The settings have changed. */
@@ -270,7 +265,7 @@ public final class Tiering implements AutoCloseable {
     public void stop() {
         problems.close();
         pools().forEach(ThreadPoolExecutor::shutdown);
-        runAside(store::endCalls);
+        store.endCalls();
     }
 
     /** Waits a few seconds for the threads, and for the store to close; what hangs is left behind. */
@@ -289,7 +284,7 @@ public final class Tiering implements AutoCloseable {
                     break;
                 }
             }
-            Thread closing = runAside(this::closeStore);
+            Thread closing = Threads.start("highwater-tiering-stop", this::closeStore);
             closing.join(waitMs);
             if (closing.isAlive()) {
                 LOG.warn("The remote store has not closed within {} ms", waitMs);
@@ -305,10 +300,6 @@ public final class Tiering implements AutoCloseable {
         } catch (Throwable e) { // a plug-in may throw anything
             LOG.warn("Cannot close the remote store", e);
         }
-    }
-
-    private static Thread runAside(Runnable mayHang) {
-        return Threads.start("highwater-tiering-stop", mayHang);
     }
 
     private List<ThreadPoolExecutor> pools() {

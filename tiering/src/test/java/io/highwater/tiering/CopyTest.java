@@ -6,6 +6,7 @@ import static io.highwater.tiering.plan.Segments.PARTITION;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.highwater.scheduling.Clock;
 import io.highwater.storage.log.LogTiering;
 import io.highwater.tiering.access.RemoteStore;
 import io.highwater.tiering.metadata.MetadataPartition;
@@ -183,7 +184,7 @@ class CopyTest {
 
     private void round() throws IOException {
         TieringSettings settings = new TieringSettings(1, 1, 1, 1, 1, 1, 1, 0, 1 << 20, 1, 1, 128);
-        SegmentWriter writer = new SegmentWriter(new RemoteStore(store), metadata, settings, () -> nowMs);
+        SegmentWriter writer = new SegmentWriter(new RemoteStore(store, Clock.SYSTEM), metadata, settings, () -> nowMs);
         metadata.follow(Set.of(PARTITION), false);
         tier.expire(nowMs);
         for (RemoteLogSegmentMetadata segment : tier.garbage()) {

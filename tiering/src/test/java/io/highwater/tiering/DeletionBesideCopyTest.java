@@ -4,6 +4,7 @@ import static io.highwater.tiering.LoneLeader.WRITTEN_MS;
 import static io.highwater.tiering.plan.Segments.PARTITION;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.scheduling.Clock;
 import io.highwater.tiering.access.RemoteStore;
 import io.highwater.tiering.metadata.MetadataPartition;
 import io.highwater.tiering.plan.Segments;
@@ -51,7 +52,7 @@ class DeletionBesideCopyTest {
         leader = new LoneLeader(directory.resolve("t-0"), Map.of("retention.ms", Long.toString(RETENTION_MS)));
         store = new WatchedStore(directory.resolve("store"));
         TieringSettings settings = new TieringSettings(1, 1, 1, 1, 1, 1, 1, 0, 1 << 20, 1, 1, 128);
-        writer = new SegmentWriter(new RemoteStore(store), metadata, settings, () -> WRITTEN_MS);
+        writer = new SegmentWriter(new RemoteStore(store, Clock.SYSTEM), metadata, settings, () -> WRITTEN_MS);
         tier = new ReplicaTier(leader, metadata, () -> true);
         metadata.follow(Set.of(PARTITION), false);
     }

@@ -1,5 +1,6 @@
 package io.highwater.tiering;
 
+import io.highwater.scheduling.Clock;
 import io.highwater.tiering.read.RemoteFetch;
 import io.highwater.tiering.read.RemoteRecords;
 import java.io.IOException;
@@ -17,8 +18,8 @@ import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.awaitility.Awaitility;
 
-/** {@link Tiering} with its threads, one replica, and a clock that only the test moves. */
-final class RunningTiering implements TieringHost, AutoCloseable {
+/** {@link Tiering} with its threads, one replica, and a monotonic clock that only the test moves. */
+final class RunningTiering implements TieringHost, Clock, AutoCloseable {
     static final int MAX_WAITING_READS = 2;
 
     final LoneLeader leader;
@@ -38,7 +39,7 @@ final class RunningTiering implements TieringHost, AutoCloseable {
     RunningTiering(Path directory) throws IOException {
         leader = new LoneLeader(directory.resolve("t-0"), Map.of());
         store = new WatchedStore(directory.resolve("store"));
-        tiering = new Tiering(store, null, this, new MemoryTopic(), this::settings, this::nanos);
+        tiering = new Tiering(store, null, this, new MemoryTopic(), this::settings, this);
         advance(Duration.ofSeconds(1)); // fills the quotas
         tiering.start();
     }
@@ -114,7 +115,18 @@ final class RunningTiering implements TieringHost, AutoCloseable {
         leader.close();
     }
 
-    private long nanos() {
+    @Override
+    public long wallMs() {
+        return SYSTEM.wallMs();
+    }
+
+    @Override
+    public long monotonicMs() {
+        return TimeUnit.NANOSECONDS.toMillis(nanos());
+    }
+
+    @Override
+    public long nanos() {
         if (Thread.currentThread().getName().contains("tiering-copy")) {
             looksOfCopiers.incrementAndGet();
         }

@@ -2,6 +2,7 @@ package io.highwater.tiering;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.highwater.scheduling.Clock;
 import io.highwater.tiering.access.RemoteStore;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -20,7 +21,7 @@ class StoreErrorsTest {
         var id = RemoteLogSegmentId.generateNew(new TopicIdPartition(Uuid.ONE_UUID, 0, "orders"));
         var segment = new RemoteLogSegmentMetadata(id, 0, 9, 0, 1, 0, 100, Map.of(0, 0L));
         WatchedStore plugin = new WatchedStore(directory);
-        try (RemoteStore store = new RemoteStore(plugin)) {
+        try (RemoteStore store = new RemoteStore(plugin, Clock.SYSTEM)) {
             plugin.beforeCall = () -> {
                 plugin.beforeCall = () -> {};
                 throw new IllegalStateException("no answer", new IOException(new ConnectException("refused")));

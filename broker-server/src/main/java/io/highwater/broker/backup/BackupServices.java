@@ -8,6 +8,7 @@ import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.ControlPlane;
 import io.highwater.coordination.history.Phrases;
 import io.highwater.coordination.txn.TransactionCoordination;
+import io.highwater.scheduling.Clock;
 import java.io.IOException;
 import java.util.List;
 
@@ -17,7 +18,8 @@ public record BackupServices(
         LiveConfig config,
         ControlPlane controlPlane,
         Partitions partitions,
-        TransactionCoordination transactions) {
+        TransactionCoordination transactions,
+        Clock clock) {
     private static final long CATCH_UP_MS = 10_000;
 
     /** One while the cluster's restore is not finished. Its disks would fill otherwise, and nothing would say why. */

@@ -75,7 +75,8 @@ public final class Backups {
         this.store = BackupStore.open(
                 services.config().current(),
                 ObjectWriter.UPLOADS + 1,
-                BackupStore.usageFileOf(services.config().current()));
+                BackupStore.usageFileOf(services.config().current()),
+                services.clock());
     }
 
     /** Takes the steps out of DescribeConfigs, whose handler the router must have already. */

@@ -38,7 +38,7 @@ final class OperationsAssembly {
         node.metrics().add(replicas.moves());
 
         BackupServices forBackups = new BackupServices(
-                node.identity().clusterId(), config, controlPlane, replicas.partitions(), transactions);
+                node.identity().clusterId(), config, controlPlane, replicas.partitions(), transactions, node.clock());
         status.conditions().add(forBackups::conditions);
         backups = new Backups(forBackups);
         steps.done("backups", backups::close);

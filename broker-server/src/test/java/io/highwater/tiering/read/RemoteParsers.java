@@ -6,6 +6,7 @@ import io.highwater.broker.fuzz.Input;
 import io.highwater.broker.fuzz.Parser;
 import io.highwater.broker.fuzz.SampleBatches;
 import io.highwater.broker.fuzz.SampleLog;
+import io.highwater.scheduling.Clock;
 import io.highwater.storage.log.PartitionLog;
 import io.highwater.storage.segment.AbortedTxn;
 import io.highwater.storage.segment.SegmentFiles;
@@ -60,7 +61,7 @@ public final class RemoteParsers {
                     if (batches.length == 0) {
                         return false;
                     }
-                    RemoteStore store = new RemoteStore(new OneSegment(batches, Map.of()));
+                    RemoteStore store = new RemoteStore(new OneSegment(batches, Map.of()), Clock.SYSTEM);
                     Range range = Range.read(
                             store, HEAP, segment(batches.length, Optional.empty()), 0, (1 + input.variant()) * 20);
                     return range.slice(range.endOffset() - 1, Long.MAX_VALUE, RANGE_BYTES)
@@ -84,7 +85,7 @@ public final class RemoteParsers {
         return Parser.of("an index of a remote segment", seeds, input -> {
                     Map<IndexType, byte[]> indexes = new HashMap<>(good);
                     indexes.put(input.among(INDEXES), input.bytes());
-                    RemoteStore store = new RemoteStore(new OneSegment(batches, indexes));
+                    RemoteStore store = new RemoteStore(new OneSegment(batches, indexes), Clock.SYSTEM);
                     List<AbortedTxn> aborted = new ArrayList<>();
                     Aborts.read(store, segment).collect(log.requireSpanAt(0), 0, SampleLog.SECOND_SEGMENT, aborted);
                     return new TimestampSearch(store, HEAP, log, TIME_MS + 7, RANGE_BYTES)

@@ -10,6 +10,7 @@ import io.highwater.broker.cli.backup.BackupConsole;
 import io.highwater.broker.cli.backup.restore.NodeRestore;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.controlplane.ControlPlaneException;
+import io.highwater.scheduling.Clock;
 import io.highwater.storage.dir.DirectoryRefusedException;
 import io.highwater.tiering.store.UnreadableObjectException;
 import java.io.IOException;
@@ -80,7 +81,7 @@ abstract class StoreCommand extends Command {
 
     /** Its calls outlast transient failures for the time of {@code --wait}. */
     final BackupStore storeOf(BrokerConfig config) throws IOException {
-        BackupStore store = BackupStore.open(config, NodeRestore.MAX_THREADS, null);
+        BackupStore store = BackupStore.open(config, NodeRestore.MAX_THREADS, null, Clock.SYSTEM);
         if (store == null) {
             throw new IOException("no store is named: give -c FILE with " + BackupStore.SETTING);
         }

@@ -16,6 +16,7 @@ import io.highwater.broker.config.BrokerConfig;
 import io.highwater.itests.backup.MemoryBucket.Reaction;
 import io.highwater.itests.rig.Background;
 import io.highwater.itests.rig.ProcessCluster;
+import io.highwater.scheduling.Clock;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -187,6 +188,6 @@ class StoreFailuresIT {
                 .contains(failure)) {
             settings.put("highwater.backup.config.storage.s3.api.call.timeout", "1000");
         }
-        return Objects.requireNonNull(BackupStore.open(BrokerConfig.load(null, settings), 1, null));
+        return Objects.requireNonNull(BackupStore.open(BrokerConfig.load(null, settings), 1, null, Clock.SYSTEM));
     }
 }

@@ -1,5 +1,7 @@
 package io.highwater.tiering.access;
 
+import io.highwater.scheduling.Clock;
+import io.highwater.scheduling.GuardedCall;
 import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
@@ -21,7 +23,6 @@ import org.apache.kafka.server.log.remote.storage.RemoteResourceNotFoundExceptio
 import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageManager;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageManager.IndexType;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A {@link RemoteStorageManager}, whose calls are counted. Whatever it throws becomes an {@link IOException}. Each call
@@ -32,6 +33,7 @@ public final class RemoteStore implements Closeable {
     private static final int MAX_INDEX_BYTES = 128 << 20;
 
     private final RemoteStorageManager manager;
+    private final Clock clock;
     private final Counters total = new Counters();
     private final Map<String, Counters> byTopic = new ConcurrentHashMap<>();
 
@@ -40,47 +42,12 @@ public final class RemoteStore implements Closeable {
     private boolean closed;
 
     /** A call that has not returned yet. */
-    public static final class Call {
-        private final Activity activity;
-        private final RemoteLogSegmentMetadata segment;
-        private final long recordBytes;
-        /** Null after the call: elsewhere an interrupt would close the files of a log. */
-        private @Nullable Thread thread = Thread.currentThread();
-
-        private Call(Activity activity, RemoteLogSegmentMetadata segment, long recordBytes) {
-            this.activity = activity;
-            this.segment = segment;
-            this.recordBytes = recordBytes;
-        }
-
-        public Activity activity() {
-            return activity;
-        }
-
-        public RemoteLogSegmentMetadata segment() {
-            return segment;
-        }
-
-        public long recordBytes() {
-            return recordBytes;
-        }
-
-        /** Interrupts it. Waits for as long as it hangs in a file. */
-        public synchronized void end() {
-            if (thread != null) {
-                thread.interrupt();
-            }
-        }
-
-        private synchronized void onReturned() {
-            thread = null;
-            Thread.interrupted();
-        }
-    }
+    public record Call(Activity activity, RemoteLogSegmentMetadata segment, long recordBytes, GuardedCall<?> guard) {}
 
     /** Becomes the owner of the manager. */
-    public RemoteStore(RemoteStorageManager manager) {
+    public RemoteStore(RemoteStorageManager manager, Clock clock) {
         this.manager = manager;
+        this.clock = clock;
     }
 
     /** Returns what the store wants to have in the segment's metadata. */
@@ -131,7 +98,7 @@ public final class RemoteStore implements Closeable {
 
     /** See {@link OwnStore#has}. A plug-in is not asked. */
     public boolean lacks(RemoteLogSegmentMetadata segment) throws IOException {
-        return manager instanceof OwnStore own && !watched(new Call(Activity.COPY, segment, 0), () -> own.has(segment));
+        return manager instanceof OwnStore own && !watched(Activity.COPY, segment, 0, () -> own.has(segment));
     }
 
     /** See {@link OwnStore#purge}. A plug-in cannot do that. */
@@ -170,12 +137,10 @@ public final class RemoteStore implements Closeable {
         return List.copyOf(calling);
     }
 
-    /** Interrupts the calls that are under way, and refuses later ones. Waits for a call that hangs in a file. */
-    public void endCalls() {
-        synchronized (this) {
-            closed = true;
-        }
-        calling.forEach(Call::end);
+    /** Gives up the calls that are under way, and refuses later ones. Does not wait. */
+    public synchronized void endCalls() {
+        closed = true;
+        calling.forEach(call -> call.guard.giveUp());
     }
 
     @Override
@@ -206,7 +171,7 @@ public final class RemoteStore implements Closeable {
             throws IOException {
         boolean failed = true;
         try {
-            T result = watched(new Call(activity, segment, recordBytes), work);
+            T result = watched(activity, segment, recordBytes, work);
             failed = false;
             return result;
         } finally {
@@ -214,14 +179,16 @@ public final class RemoteStore implements Closeable {
         }
     }
 
-    private <T> T watched(Call call, Callable<T> work) throws IOException {
+    private <T> T watched(Activity activity, RemoteLogSegmentMetadata segment, long recordBytes, Callable<T> work)
+            throws IOException {
+        GuardedCall<T> guard = new GuardedCall<>(clock, work);
+        Call call = new Call(activity, segment, recordBytes, guard);
         enter(call);
         try {
-            return work.call();
+            return guard.runHere();
         } catch (Throwable e) { // a plug-in may lack a class, or overflow the stack
-            throw new IOException(nameOf(call.segment) + ": " + causes(e), e);
+            throw new IOException(nameOf(segment) + ": " + causes(e), e);
         } finally {
-            call.onReturned();
             calling.remove(call);
         }
     }

@@ -109,8 +109,8 @@ public final class ObjectStores {
         try {
             return new S3Store(bucket, options);
         } catch (NoClassDefFoundError e) {
-            throw new ConfigException("An s3: address needs the AWS SDK, but " + e.getMessage()
-                    + " is missing. The test kit comes without it: use a file: address there");
+            throw new ConfigException("An s3: address needs the AWS SDK and Highwater's scheduling jar, but "
+                    + e.getMessage() + " is missing. The test kit comes without the SDK: use a file: address there");
         }
     }
 }

@@ -1,5 +1,8 @@
 package io.highwater.tiering.store;
 
+import io.highwater.scheduling.Clock;
+import io.highwater.scheduling.GuardedCall;
+import io.highwater.scheduling.ThreadPool;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -7,14 +10,9 @@ import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.http.ExecutableHttpRequest;
 import software.amazon.awssdk.http.HttpExecuteRequest;
 import software.amazon.awssdk.http.SdkHttpClient;
@@ -29,8 +27,6 @@ final class S3Calls implements AutoCloseable {
     /** Also counts calls that were given up and have not ended yet. More are refused. */
     static final int MAX_CALLS = 128;
 
-    private static final ThreadLocal<Call> CURRENT = new ThreadLocal<>();
-
     private static final int MAX_UPLOAD_FACTOR = 16;
     private static final long PATIENT_NANOS = TimeUnit.HOURS.toNanos(1);
 
@@ -39,8 +35,7 @@ final class S3Calls implements AutoCloseable {
     private int uploadFactor = 1;
 
     private long raisedNanos;
-    private final ExecutorService threads =
-            new ThreadPoolExecutor(0, MAX_CALLS, 1, TimeUnit.MINUTES, new SynchronousQueue<>(), S3Calls::daemon);
+    private final ThreadPool threads = new ThreadPool("highwater-s3", MAX_CALLS, 0);
 
     S3Calls(Duration limit) {
         this.limit = limit;
@@ -68,33 +63,25 @@ final class S3Calls implements AutoCloseable {
     }
 
     private synchronized int uploadFactor() {
-        return System.nanoTime() - raisedNanos < PATIENT_NANOS ? uploadFactor : 1;
+        return Clock.SYSTEM.nanos() - raisedNanos < PATIENT_NANOS ? uploadFactor : 1;
     }
 
     private synchronized void raiseUploadFactor(int factor) {
         uploadFactor = Math.min(MAX_UPLOAD_FACTOR, Math.max(factor, uploadFactor()));
-        raisedNanos = System.nanoTime();
+        raisedNanos = Clock.SYSTEM.nanos();
     }
 
     private <T> T run(Callable<T> work, Duration maxSilence) throws IOException, ExecutionException {
-        Call call = new Call();
-        Future<T> result = start(call, work);
+        GuardedCall<T> call = start(work);
         try {
-            while (true) {
-                long progressNs = call.progressNs;
-                try {
-                    return result.get(progressNs + maxSilence.toNanos() - System.nanoTime(), TimeUnit.NANOSECONDS);
-                } catch (TimeoutException e) {
-                    if (call.progressNs == progressNs) {
-                        giveUp(call, result);
-                        throw new IOException("timed out after " + maxSilence.toMillis() + " ms", e);
-                    }
-                }
-            }
+            return call.await(maxSilence.toMillis());
+        } catch (TimeoutException e) {
+            throw new IOException("timed out after " + maxSilence.toMillis() + " ms", e);
         } catch (InterruptedException e) {
-            giveUp(call, result);
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted");
+        } finally {
+            call.giveUp();
         }
     }
 
@@ -111,7 +98,7 @@ final class S3Calls implements AutoCloseable {
                                 ? forUploads
                                 : client)
                         .prepareRequest(request);
-                CURRENT.get().request = prepared;
+                GuardedCall.current().abortBy(prepared::abort);
                 return prepared;
             }
 
@@ -130,11 +117,11 @@ final class S3Calls implements AutoCloseable {
 
     /** The same bytes; reading them is progress of the current call. */
     static InputStream asProgress(InputStream bytes) {
-        Call call = CURRENT.get();
+        GuardedCall<?> call = GuardedCall.current();
         return new FilterInputStream(bytes) {
             @Override
             public int read(byte[] into, int offset, int length) throws IOException {
-                call.progressNs = System.nanoTime();
+                call.onProgress();
                 return in.read(into, offset, length);
             }
         };
@@ -145,40 +132,14 @@ final class S3Calls implements AutoCloseable {
         threads.shutdownNow();
     }
 
-    private <T> Future<T> start(Call call, Callable<T> work) throws IOException {
+    private <T> GuardedCall<T> start(Callable<T> work) throws IOException {
         if (Thread.currentThread().isInterrupted()) {
             throw new InterruptedIOException("interrupted");
         }
         try {
-            return threads.submit(() -> {
-                CURRENT.set(call);
-                try {
-                    return work.call();
-                } finally {
-                    CURRENT.remove();
-                }
-            });
+            return GuardedCall.start(threads, Clock.SYSTEM, work);
         } catch (RejectedExecutionException e) {
             throw new IOException(threads.isShutdown() ? "the store is closed" : MAX_CALLS + " calls are waiting", e);
         }
-    }
-
-    private static void giveUp(Call call, Future<?> result) {
-        ExecutableHttpRequest request = call.request;
-        if (result.cancel(true) && request != null) {
-            // Closing a connection can wait for the thread that uses it.
-            daemon(request::abort).start();
-        }
-    }
-
-    private static Thread daemon(Runnable task) {
-        Thread thread = new Thread(task, "highwater-s3");
-        thread.setDaemon(true);
-        return thread;
-    }
-
-    private static final class Call {
-        volatile long progressNs = System.nanoTime();
-        volatile @Nullable ExecutableHttpRequest request;
     }
 }

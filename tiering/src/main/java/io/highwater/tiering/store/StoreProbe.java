@@ -1,5 +1,8 @@
 package io.highwater.tiering.store;
 
+import io.highwater.scheduling.Clock;
+import io.highwater.scheduling.GuardedCall;
+import io.highwater.scheduling.Threads;
 import io.highwater.tiering.store.StoreAddress.Directory;
 import java.io.Closeable;
 import java.io.IOException;
@@ -14,8 +17,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.apache.kafka.common.config.ConfigException;
@@ -71,16 +72,14 @@ public final class StoreProbe {
     }
 
     private static Optional<String> run(String store, Duration limit, Calls calls) {
-        FutureTask<Boolean> probe = new FutureTask<>(() -> {
+        GuardedCall<Boolean> probe = new GuardedCall<>(Clock.SYSTEM, () -> {
             calls.make();
             return true;
         });
         // A dead network mount, or a plug-in, may never return.
-        Thread thread = new Thread(probe, "highwater-store-probe");
-        thread.setDaemon(true);
-        thread.start();
+        Threads.start("highwater-store-probe", probe);
         try {
-            probe.get(limit.toMillis(), TimeUnit.MILLISECONDS);
+            probe.await(limit.toMillis());
             return Optional.empty();
         } catch (ExecutionException e) {
             return Optional.of(describe(store, e.getCause() == null ? e : e.getCause()));
@@ -90,7 +89,7 @@ public final class StoreProbe {
             Thread.currentThread().interrupt();
             return Optional.of("the check of " + store + " was interrupted");
         } finally {
-            probe.cancel(true);
+            probe.giveUp();
         }
     }
 

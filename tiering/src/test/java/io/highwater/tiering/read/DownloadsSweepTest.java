@@ -2,6 +2,7 @@ package io.highwater.tiering.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.scheduling.Clock;
 import io.highwater.tiering.LoneLeader;
 import io.highwater.tiering.access.ByteQuota;
 import io.highwater.tiering.access.RemoteStore;
@@ -161,6 +162,11 @@ class DownloadsSweepTest {
         };
         ByteQuota unlimited = new ByteQuota(() -> Long.MAX_VALUE, System::nanoTime);
         return new RemoteReader(
-                new RemoteStore(store), onlyQueues, unlimited, CACHE_BYTES, Integer.MAX_VALUE, () -> nowMs);
+                new RemoteStore(store, Clock.SYSTEM),
+                onlyQueues,
+                unlimited,
+                CACHE_BYTES,
+                Integer.MAX_VALUE,
+                () -> nowMs);
     }
 }

@@ -2,6 +2,7 @@ package io.highwater.tiering.read;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.highwater.scheduling.Clock;
 import io.highwater.tiering.access.RemoteStore;
 import java.io.ByteArrayInputStream;
 import java.lang.reflect.Proxy;
@@ -18,10 +19,12 @@ class RangeTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 11, 12, 60})
     void lessThanAHeaderAtTheEndIsDamage(int sizeBytes) {
-        RemoteStore zeros = new RemoteStore((RemoteStorageManager) Proxy.newProxyInstance(
-                getClass().getClassLoader(),
-                new Class<?>[] {RemoteStorageManager.class},
-                (proxy, method, arguments) -> new ByteArrayInputStream(new byte[sizeBytes])));
+        RemoteStore zeros = new RemoteStore(
+                (RemoteStorageManager) Proxy.newProxyInstance(
+                        getClass().getClassLoader(),
+                        new Class<?>[] {RemoteStorageManager.class},
+                        (proxy, method, arguments) -> new ByteArrayInputStream(new byte[sizeBytes])),
+                Clock.SYSTEM);
         RemoteLogSegmentId id = RemoteLogSegmentId.generateNew(new TopicIdPartition(Uuid.ONE_UUID, 0, "orders"));
         RemoteLogSegmentMetadata segment = new RemoteLogSegmentMetadata(id, 0, 9, 0, 1, 0, sizeBytes, Map.of(0, 0L));
 

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.File;
 import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -33,6 +35,35 @@ class DirectoryStoreTest extends StoreContract {
             return files.filter(Files::isRegularFile)
                     .map(file -> root().relativize(file).toString().replace(File.separatorChar, '/'))
                     .toList();
+        }
+    }
+
+    /** As Kafka loads it. */
+    @Test
+    void itWorksWithoutTheClassesOfOtherModules() throws Exception {
+        ClassLoader libraries = new ClassLoader(getClass().getClassLoader()) {
+            @Override
+            protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+                if (name.startsWith("io.highwater.")) {
+                    throw new ClassNotFoundException(name);
+                }
+                return super.loadClass(name, resolve);
+            }
+        };
+        URL module = BuiltInStorage.class.getProtectionDomain().getCodeSource().getLocation();
+        Segment segment = new Segment("orders", 100, true);
+        try (URLClassLoader loader = new URLClassLoader(new URL[] {module}, libraries);
+                RemoteStorageManager plugin = (RemoteStorageManager) loader.loadClass(BuiltInStorage.class.getName())
+                        .getConstructor()
+                        .newInstance()) {
+            plugin.configure(settings());
+            plugin.copyLogSegmentData(segment.metadata, segment.files);
+
+            assertThat(all(plugin.fetchLogSegment(segment.metadata, 0))).isEqualTo(segment.log);
+            assertThat(plugin.fetchIndex(segment.metadata, RemoteStorageManager.IndexType.OFFSET))
+                    .hasContent("offset");
+            plugin.deleteLogSegmentData(segment.metadata);
+            assertThat(keys()).isEmpty();
         }
     }
 

@@ -8,6 +8,8 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.highwater.broker.backup.store.StoreCalls.Call;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.controlplane.MetadataIdentity;
+import io.highwater.scheduling.Clock;
+import io.highwater.scheduling.GuardedCall;
 import io.highwater.tiering.store.ObjectStore;
 import io.highwater.tiering.store.ObjectStores;
 import java.io.BufferedInputStream;
@@ -30,7 +32,6 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -96,14 +97,14 @@ public final class BackupStore implements AutoCloseable {
      * @return null if the file names none
      * @throws ConfigException if a setting is wrong
      */
-    public static @Nullable BackupStore open(BrokerConfig config, int threads, @Nullable Path usageFile) {
+    public static @Nullable BackupStore open(BrokerConfig config, int threads, @Nullable Path usageFile, Clock clock) {
         String address = config.fromFile().getOrDefault(SETTING, "");
         if (address.isBlank()) {
             return null;
         }
         try {
             ObjectStore objects = ObjectStores.open(address, optionsOf(config), usageFile);
-            return new BackupStore(objects, new StoreCalls(objects, threads, MAX_CALL), StoreRetries.NONE);
+            return new BackupStore(objects, new StoreCalls(objects, threads, MAX_CALL, clock), StoreRetries.NONE);
         } catch (ConfigException e) {
             throw new ConfigException(withOwnSettings(String.valueOf(e.getMessage())));
         }
@@ -396,17 +397,16 @@ public final class BackupStore implements AutoCloseable {
 
     /** After a failure, a name can come twice. */
     private void list(String folder, ObjLongConsumer<String> onName) throws IOException {
-        AtomicLong names = new AtomicLong();
         ObjLongConsumer<String> onObject = (key, bytes) -> {
             onName.accept(key.substring(folder.length() + 1), bytes);
-            names.incrementAndGet();
+            GuardedCall.current().onProgress();
             calls.onAnswer();
         };
         Optional<String> next = Optional.empty();
         do {
             String page = next.orElse(null);
             next = calls.begin(folder, retries, () -> Optional.ofNullable(objects.listPage(folder, page, onObject)))
-                    .await(names::get);
+                    .await();
         } while (next.isPresent());
     }
 

@@ -2,6 +2,8 @@ package io.highwater.broker.backup.store;
 
 import io.highwater.scheduling.Backoff;
 import io.highwater.scheduling.Clock;
+import io.highwater.scheduling.GuardedCall;
+import io.highwater.scheduling.Retry;
 import io.highwater.scheduling.ThreadPool;
 import io.highwater.scheduling.Threads;
 import io.highwater.storage.system.SystemError;
@@ -11,12 +13,9 @@ import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the calls to a store on threads of their own, so that no caller waits for ever, and repeats them after transient
@@ -28,12 +27,15 @@ public final class StoreCalls {
     private final ObjectStore objects;
     private final Duration limit;
     private final ThreadPoolExecutor pool;
-    private volatile long answeredAtMs = Clock.SYSTEM.monotonicMs();
+    private final Clock clock;
+    private volatile long answeredAtMs;
 
     /** @param limit of one call, unless the store has its own */
-    StoreCalls(ObjectStore objects, int threads, Duration limit) {
+    StoreCalls(ObjectStore objects, int threads, Duration limit, Clock clock) {
         this.objects = objects;
         this.limit = limit;
+        this.clock = clock;
+        answeredAtMs = clock.monotonicMs();
         pool = new ThreadPool("highwater-backup-store", threads, ThreadPool.LIMITED_BY_CALLER);
     }
 
@@ -45,14 +47,8 @@ public final class StoreCalls {
         return new Call<>(key, retries, work);
     }
 
-    private <T> FutureTask<T> start(Callable<T> work) {
-        FutureTask<T> task = new FutureTask<>(work);
-        pool.execute(task);
-        return task;
-    }
-
     void onAnswer() {
-        answeredAtMs = Clock.SYSTEM.monotonicMs();
+        answeredAtMs = clock.monotonicMs();
     }
 
     long answeredAtMs() {
@@ -62,12 +58,10 @@ public final class StoreCalls {
     /** Gives up all calls. Does not wait. */
     void close() {
         pool.shutdown();
-        aside(() -> pool.shutdownNow().forEach(waiting -> ((Future<?>) waiting).cancel(false)));
-    }
-
-    /** To interrupt a thread closes its file, and that waits as long as a file server does. */
-    private static void aside(Runnable interruption) {
-        Threads.start("highwater-backup-cancel", interruption);
+        // To interrupt a thread closes its file, and that waits as long as a file server does.
+        Threads.start(
+                "highwater-backup-cancel",
+                () -> pool.shutdownNow().forEach(waiting -> ((GuardedCall<?>) waiting).giveUp()));
     }
 
     /** A call to the store. For one caller; only its own thread is ever interrupted. */
@@ -75,28 +69,24 @@ public final class StoreCalls {
         private final String key;
         private final StoreRetries retries;
         private final Callable<T> work;
-        private FutureTask<T> result;
-        private int failures;
-        private long giveUpAtMs;
+        private GuardedCall<T> attempt;
+
+        /** From the first failure on. */
+        private Retry.@Nullable Pauses pauses;
 
         private Call(String key, StoreRetries retries, Callable<T> work) {
             this.key = key;
             this.retries = retries;
             this.work = work;
-            result = start(work);
+            attempt = GuardedCall.start(pool, clock, work);
         }
 
         /** Waits for its end. */
         public T await() throws IOException {
-            return await(() -> 0);
-        }
-
-        /** It does not count as hung while that number grows. */
-        T await(LongSupplier progress) throws IOException {
             try {
                 while (true) {
                     try {
-                        return awaitAttempt(progress);
+                        return awaitAttempt();
                     } catch (ExecutionException e) {
                         if (!(e.getCause() instanceof IOException failure)) {
                             throw new IOException("cannot use " + objects.locationOf(key) + ": " + e.getCause(), e);
@@ -104,8 +94,8 @@ public final class StoreCalls {
                         if (!isTransient(objects, failure) || pool.isShutdown()) {
                             throw failure;
                         }
-                        Thread.sleep(Math.min(PAUSES.pauseMs(failures), timeLeftAfter(failure)));
-                        result = start(work);
+                        beforeRetry(failure).pause();
+                        attempt = GuardedCall.start(pool, clock, work);
                     }
                 }
             } catch (InterruptedException e) {
@@ -117,44 +107,36 @@ public final class StoreCalls {
         }
 
         /** A call to a directory that hangs is not repeated: it goes on by itself when the server is back. */
-        private T awaitAttempt(LongSupplier progress) throws IOException, ExecutionException, InterruptedException {
-            long waitMs = limit.toMillis();
+        private T awaitAttempt() throws IOException, ExecutionException, InterruptedException {
+            long waitMs = objects.endsHungCalls() ? Long.MAX_VALUE : limit.toMillis();
             while (true) {
-                long before = progress.getAsLong();
                 try {
-                    T value = objects.endsHungCalls() ? result.get() : result.get(waitMs, TimeUnit.MILLISECONDS);
+                    T value = attempt.await(waitMs);
                     onAnswer();
                     return value;
                 } catch (TimeoutException e) {
-                    if (progress.getAsLong() == before) {
-                        IOException hang = new IOException("the store hangs: no answer about " + objects.locationOf(key)
-                                + " in " + limit.toSeconds() + " s");
-                        waitMs = Math.min(limit.toMillis(), timeLeftAfter(hang));
-                    }
+                    IOException hang = new IOException("the store hangs: no answer about " + objects.locationOf(key)
+                            + " in " + limit.toSeconds() + " s");
+                    waitMs = Math.min(limit.toMillis(), beforeRetry(hang).leftMs());
                 }
             }
         }
 
-        /** In milliseconds. Throws the failure if there is none. */
-        private long timeLeftAfter(IOException failure) throws IOException {
-            long nowMs = Clock.SYSTEM.monotonicMs();
-            if (failures++ == 0) {
-                giveUpAtMs = nowMs + retries.waitMs();
-            }
-            if (nowMs >= giveUpAtMs) {
+        /** Throws the failure if no time is left. */
+        private Retry.Pauses beforeRetry(IOException failure) throws IOException {
+            Retry.Pauses begun = pauses == null ? new Retry(clock, PAUSES, retries.waitMs()).begin() : pauses;
+            pauses = begun;
+            if (begun.isOver()) {
                 throw failure;
             }
             retries.listener().onRetry(String.valueOf(failure.getMessage()));
-            return giveUpAtMs - nowMs;
+            return begun;
         }
 
         /** Gives it up, without waiting. It may still take effect. */
         public void cancel() {
-            if (pool.remove(result)) {
-                result.cancel(false);
-            } else if (!result.isDone()) {
-                aside(() -> result.cancel(true));
-            }
+            pool.remove(attempt);
+            attempt.giveUp();
         }
     }
 

@@ -76,7 +76,8 @@ public final class TieredStorage implements RemoteLogs {
                 atStart.logDirs(),
                 new BrokerHost(atStart.nodeId(), partitions, controlPlane, journal),
                 topic,
-                () -> settings);
+                () -> settings,
+                clock);
         config.onChange(now -> {
             settings = TierSettings.of(now, cache.maxBytes());
             tiering.onSettingsChanged();

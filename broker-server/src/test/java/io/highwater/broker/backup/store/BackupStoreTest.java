@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.highwater.broker.config.BrokerConfig;
+import io.highwater.scheduling.Clock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -70,6 +71,6 @@ class BackupStoreTest {
     }
 
     private static BackupStore open(Map<String, String> settings) throws IOException {
-        return Objects.requireNonNull(BackupStore.open(BrokerConfig.load(null, settings), 1, null));
+        return Objects.requireNonNull(BackupStore.open(BrokerConfig.load(null, settings), 1, null, Clock.SYSTEM));
     }
 }

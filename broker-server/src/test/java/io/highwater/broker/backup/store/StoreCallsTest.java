@@ -3,6 +3,7 @@ package io.highwater.broker.backup.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.highwater.scheduling.Clock;
 import io.highwater.tiering.store.ObjectStore;
 import io.highwater.tiering.store.ObjectStores;
 import java.io.IOException;
@@ -43,7 +44,7 @@ class StoreCallsTest {
         HungFile file = new HungFile();
         AtomicInteger attempts = new AtomicInteger();
         try (ObjectStore directory = ObjectStores.open("file:" + root, Map.of(), null)) {
-            StoreCalls calls = new StoreCalls(directory, 1, Duration.ofMillis(10));
+            StoreCalls calls = new StoreCalls(directory, 1, Duration.ofMillis(10), Clock.SYSTEM);
             StoreRetries retries = new StoreRetries(60_000, reason -> file.served.complete(true));
 
             assertThat(calls.begin("hung", retries, file::write).await()).isTrue();
@@ -62,7 +63,7 @@ class StoreCallsTest {
     void nobodyWaitsForADirectoryThatHangs(@TempDir Path root) throws IOException {
         HungFile file = new HungFile();
         try (ObjectStore directory = ObjectStores.open("file:" + root, Map.of(), null)) {
-            StoreCalls calls = new StoreCalls(directory, 1, Duration.ofMillis(10));
+            StoreCalls calls = new StoreCalls(directory, 1, Duration.ofMillis(10), Clock.SYSTEM);
             StoreCalls.Call<Boolean> running = calls.begin("first", StoreRetries.NONE, file::write);
             StoreCalls.Call<Boolean> waiting = calls.begin("second", StoreRetries.NONE, () -> true);
             file.begun.join();
