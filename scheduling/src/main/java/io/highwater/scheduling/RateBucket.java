@@ -83,6 +83,12 @@ public final class RateBucket {
         return debtNanos;
     }
 
+    /** Follows a rate that may have changed, and takes this amount unless there is a debt already. */
+    public synchronized boolean tryTake(double amount, double newPerSecond, long nowNanos) {
+        limit(newPerSecond, nowNanos);
+        return takeUnlessInDebt(amount, nowNanos) == 0;
+    }
+
     /** Follows a rate that may have changed, and returns how long the debt lasts at that rate; 0 if there is none. */
     public synchronized long waitMs(double newPerSecond, long nowNanos) {
         limit(newPerSecond, nowNanos);

@@ -99,4 +99,23 @@ class RateBucketTest {
         slow.limit(Double.MAX_VALUE, 0);
         assertThat(slow.waitMs(Double.MAX_VALUE, 1)).isZero();
     }
+
+    @Test
+    void aLargePieceBeginsAtOnceAndIsPaidOffAtTheCurrentRate() {
+        RateBucket quota = RateBucket.empty(1000, 1, 0);
+        assertThat(quota.tryTake(5000, 1000, 0)).isTrue();
+        assertThat(quota.tryTake(1, 4000, 4_000_000_000L)).isFalse();
+
+        assertThat(quota.tryTake(1, 4000, 4_250_000_000L)).isTrue();
+        assertThat(quota.tryTake(1, 4000, 4_250_000_000L)).isFalse();
+    }
+
+    @Test
+    void anIdleHourSavesOnlyTheBurst() {
+        RateBucket quota = RateBucket.empty(1000, 1, 0);
+        long hourNanos = 3_600_000_000_000L;
+
+        assertThat(quota.tryTake(1001, 1000, hourNanos)).isTrue();
+        assertThat(quota.tryTake(1, 1000, hourNanos)).isFalse();
+    }
 }

@@ -1,9 +1,9 @@
 package io.highwater.tiering;
 
 import io.highwater.scheduling.Clock;
+import io.highwater.scheduling.RateBucket;
 import io.highwater.scheduling.Timers;
 import io.highwater.tiering.access.Activity;
-import io.highwater.tiering.access.ByteQuota;
 import io.highwater.tiering.access.RemoteStore;
 import io.highwater.tiering.metadata.MetadataPartition;
 import io.highwater.tiering.metadata.MetadataTopic;
@@ -20,7 +20,6 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
@@ -33,6 +32,9 @@ import org.jspecify.annotations.Nullable;
  * Each kind has its own threads, so that a store that hangs stops neither retention nor reads of the metadata.
  */
 final class Rounds {
+    /** Unused quota is kept for this long. */
+    static final double BURST_SECONDS = 1;
+
     /** Wishes for an early round are gathered for this long. */
     private static final long SOON_MS = 100;
 
@@ -41,7 +43,8 @@ final class Rounds {
     private final RemoteStore store;
     private final Supplier<TieringSettings> settings;
     private final Problems problems;
-    private final ByteQuota copyQuota;
+    private final Clock clock;
+    private final RateBucket copyQuota;
     private final Ownership ownership;
     private final Timers timer = new Timers("highwater-tiering", Clock.SYSTEM);
     private final Workers followers;
@@ -63,15 +66,19 @@ final class Rounds {
             @Nullable StoreClaim claim,
             Supplier<TieringSettings> settings,
             Problems problems,
-            LongSupplier nanos) {
+            Clock clock) {
         this.host = host;
         this.topic = topic;
         this.store = store;
         this.settings = settings;
         this.problems = problems;
-        copyQuota = new ByteQuota(() -> settings.get().copyBytesPerSecond(), nanos);
+        this.clock = clock;
+        copyQuota = RateBucket.empty((double) settings.get().copyBytesPerSecond(), BURST_SECONDS, clock.nanos());
         ownership = new Ownership(
-                claim, settings.get().intervalMs(), nanos, () -> tiers.keySet().forEach(this::hurry));
+                claim,
+                settings.get().intervalMs(),
+                clock::nanos,
+                () -> tiers.keySet().forEach(this::hurry));
         followers = new Workers("tiering-metadata", settings.get().metadataThreads());
         copiers = new Workers("tiering-copy", settings.get().copyThreads());
         deleters = new Workers("tiering-delete", settings.get().deleteThreads());
@@ -261,7 +268,7 @@ final class Rounds {
 
     /** False if the broker stops meanwhile. */
     private boolean awaitQuota(long bytes) {
-        while (!copyQuota.tryUse(bytes)) {
+        while (!copyQuota.tryTake((double) bytes, (double) settings.get().copyBytesPerSecond(), clock.nanos())) {
             if (timer.isShutdown()) {
                 return false;
             }

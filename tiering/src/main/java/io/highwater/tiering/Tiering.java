@@ -1,13 +1,13 @@
 package io.highwater.tiering;
 
 import io.highwater.scheduling.Clock;
+import io.highwater.scheduling.RateBucket;
 import io.highwater.scheduling.ThreadPool;
 import io.highwater.scheduling.Threads;
 import io.highwater.storage.log.RemoteEnd;
 import io.highwater.storage.log.SharedLog;
 import io.highwater.storage.segment.TimestampedOffset;
 import io.highwater.tiering.access.Activity;
-import io.highwater.tiering.access.ByteQuota;
 import io.highwater.tiering.access.Counters;
 import io.highwater.tiering.access.RemoteStore;
 import io.highwater.tiering.metadata.MetadataTopic;
@@ -56,11 +56,13 @@ public final class Tiering implements AutoCloseable {
     private static final int MAX_SPARE_THREADS = 50;
 
     private final Supplier<TieringSettings> settings;
+    private final Clock clock;
     private final RemoteStore store;
     private final Problems problems;
     private final Rounds rounds;
     private final HangWatch hangs;
     private final ThreadPool readers;
+    private final RateBucket fetchQuota;
     private final RemoteReader reader;
     private final RemoteTimestamps timestamps = new RemoteTimestamps();
     private final Workers rebuilds;
@@ -74,18 +76,14 @@ public final class Tiering implements AutoCloseable {
             Clock clock) {
         TieringSettings atStart = settings.get();
         this.settings = settings;
+        this.clock = clock;
         store = new RemoteStore(manager, clock);
         problems = new Problems(host);
-        rounds = new Rounds(host, topic, store, claim, settings, problems, clock::nanos);
+        rounds = new Rounds(host, topic, store, claim, settings, problems, clock);
         hangs = new HangWatch(problems, store);
         readers = new ThreadPool("highwater-tiering-read", atStart.readerThreads(), atStart.maxWaitingReads());
-        reader = new RemoteReader(
-                store,
-                readers,
-                new ByteQuota(() -> settings.get().fetchBytesPerSecond(), clock::nanos),
-                atStart.cacheBytes(),
-                atStart.maxBatchBytes(),
-                clock::monotonicMs);
+        fetchQuota = RateBucket.empty((double) atStart.fetchBytesPerSecond(), Rounds.BURST_SECONDS, clock.nanos());
+        reader = new RemoteReader(store, readers, fetchQuota, atStart.cacheBytes(), atStart.maxBatchBytes(), clock);
         rebuilds = new Workers("tiering-rebuild", atStart.metadataThreads());
     }
 
@@ -111,7 +109,7 @@ public final class Tiering implements AutoCloseable {
         rounds.start(() -> {
             reader.dropIdle();
             hangs.check(rounds.tiers().keySet());
-            resize();
+            adjust();
         });
     }
 
@@ -120,9 +118,10 @@ public final class Tiering implements AutoCloseable {
         rounds.hurry(partition);
     }
 
-    /** The pools follow the settings, and replace threads that hang in the store. In a round. */
-    private void resize() {
+    /** The quota and the pools follow the settings, and threads that hang in the store are replaced. In a round. */
+    private void adjust() {
         TieringSettings now = settings.get();
+        fetchQuota.limit((double) now.fetchBytesPerSecond(), clock.nanos());
         rounds.resize(spare(Activity.COPY), spare(Activity.DELETE));
         readers.resize(now.readerThreads() + spare(Activity.FETCH));
         rebuilds.pool().resize(now.metadataThreads() + spare(Activity.REBUILD));
@@ -134,7 +133,7 @@ public final class Tiering implements AutoCloseable {
 
     /** The settings have changed. */
     public void onSettingsChanged() {
-        rounds.between(this::resize);
+        rounds.between(this::adjust);
     }
 
     /**

@@ -5,41 +5,12 @@ import static io.highwater.tiering.RunningTiering.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.tiering.access.Activity;
-import io.highwater.tiering.access.ByteQuota;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class QuotasTest {
-    private static final long SECOND_NANOS = 1_000_000_000;
-
-    private final AtomicLong nanos = new AtomicLong();
-    private final AtomicLong rate = new AtomicLong(1000);
-    private final ByteQuota quota = new ByteQuota(rate::get, nanos::get);
-
-    @Test
-    void aLargePieceBeginsAtOnceAndIsPaidOffAtTheCurrentRate() {
-        assertThat(quota.tryUse(5000)).isTrue();
-        nanos.addAndGet(4 * SECOND_NANOS);
-        assertThat(quota.tryUse(1)).isFalse();
-
-        rate.set(4000);
-        nanos.addAndGet(SECOND_NANOS / 4);
-
-        assertThat(quota.tryUse(1)).isTrue();
-        assertThat(quota.tryUse(1)).isFalse();
-    }
-
-    @Test
-    void anIdleHourSavesOnlyOneSecond() {
-        nanos.addAndGet(3600 * SECOND_NANOS);
-
-        assertThat(quota.tryUse(1001)).isTrue();
-        assertThat(quota.tryUse(1)).isFalse();
-    }
-
     @Test
     void copiesWaitForTheirQuotaAndThatIsNoProblem(@TempDir Path directory) throws Exception {
         try (RunningTiering broker = new RunningTiering(directory)) {
@@ -62,6 +33,7 @@ class QuotasTest {
     void aReaderAboveTheQuotaGetsOnlyWhatIsDownloadedAlready(@TempDir Path directory) throws Exception {
         try (RunningTiering broker = new RunningTiering(directory)) {
             broker.fetchBytesPerSecond = 1;
+            broker.awaitRound();
             broker.writeToStore(2);
             assertThat(broker.bytesAt(1)).isEqualTo(SEGMENT_BYTES);
             long calls = broker.tiering.total().requests(Activity.FETCH);

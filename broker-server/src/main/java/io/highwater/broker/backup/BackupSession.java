@@ -209,7 +209,8 @@ final class BackupSession {
                 () -> services.config().current().getLong("highwater.backup.bytes.per.second"),
                 HeapBound.BACKUP.bytes(),
                 this::checkNotEnded,
-                uploadedBytes);
+                uploadedBytes,
+                services.clock());
         SnapshotBatches batches = new SnapshotBatches(pace);
         ReusablePieces stored = new ReusablePieces(store, batches, pace);
         Map<String, List<LogIndex.Piece>> reusable = stored.find(idOf(step).tag(), logs);

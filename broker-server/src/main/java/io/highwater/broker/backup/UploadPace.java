@@ -2,7 +2,8 @@ package io.highwater.broker.backup;
 
 import io.highwater.broker.backup.store.BackupStore;
 import io.highwater.coordination.history.Phrases;
-import io.highwater.tiering.access.ByteQuota;
+import io.highwater.scheduling.Clock;
+import io.highwater.scheduling.RateBucket;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.concurrent.TimeUnit;
@@ -18,11 +19,15 @@ final class UploadPace {
     private static final long BUFFER_BYTES = (ObjectWriter.UPLOADS + 1L) * BackupStore.OBJECT_BYTES;
     private static final long PIECE_BYTES = 200;
 
+    /** Unused quota is kept for this long. */
+    private static final double BURST_SECONDS = 1;
+
     private final LongSupplier bytesPerSecond;
     private final long maxHeapBytes;
     private final Session session;
     private final AtomicLong uploadedBytes;
-    private final ByteQuota quota;
+    private final Clock clock;
+    private final RateBucket quota;
     private long pieces;
 
     interface Session {
@@ -30,12 +35,13 @@ final class UploadPace {
     }
 
     /** @param bytesPerSecond 0 for no limit */
-    UploadPace(LongSupplier bytesPerSecond, long maxHeapBytes, Session session, AtomicLong uploadedBytes) {
+    UploadPace(LongSupplier bytesPerSecond, long maxHeapBytes, Session session, AtomicLong uploadedBytes, Clock clock) {
         this.bytesPerSecond = bytesPerSecond;
         this.maxHeapBytes = maxHeapBytes;
         this.session = session;
         this.uploadedBytes = uploadedBytes;
-        this.quota = new ByteQuota(bytesPerSecond, System::nanoTime);
+        this.clock = clock;
+        this.quota = RateBucket.empty((double) bytesPerSecond.getAsLong(), BURST_SECONDS, clock.nanos());
     }
 
     void checkNotEnded() throws TryAgainException {
@@ -72,7 +78,8 @@ final class UploadPace {
 
     private void use(int bytes) throws TryAgainException {
         checkNotEnded();
-        while (bytesPerSecond.getAsLong() > 0 && !quota.tryUse(bytes)) {
+        for (long rate;
+                (rate = bytesPerSecond.getAsLong()) > 0 && !quota.tryTake(bytes, (double) rate, clock.nanos()); ) {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
             checkNotEnded();
         }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.highwater.broker.backup.store.BackupStore;
 import io.highwater.broker.backup.store.Extent;
 import io.highwater.broker.backup.store.LogIndex.Piece;
+import io.highwater.scheduling.Clock;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,6 +64,6 @@ class PiecesInTheHeapTest {
     }
 
     private static UploadPace pace() {
-        return new UploadPace(() -> 0, (24 << 20) + 200L * MAX_PIECES, () -> {}, new AtomicLong());
+        return new UploadPace(() -> 0, (24 << 20) + 200L * MAX_PIECES, () -> {}, new AtomicLong(), Clock.SYSTEM);
     }
 }

@@ -1,6 +1,7 @@
 package io.highwater.tiering.read;
 
-import io.highwater.tiering.access.ByteQuota;
+import io.highwater.scheduling.Clock;
+import io.highwater.scheduling.RateBucket;
 import io.highwater.tiering.access.RemoteStore;
 import io.highwater.tiering.read.RangeIndex.Extent;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -27,7 +28,8 @@ final class RangeDownloads {
 
     private final RemoteStore store;
     private final ThreadPoolExecutor readers;
-    private final ByteQuota quota;
+    private final RateBucket quota;
+    private final Clock clock;
     private final RemoteCache cache;
     private final RangeBuffers buffers;
     private final int maxRangeBytes;
@@ -46,13 +48,15 @@ final class RangeDownloads {
     RangeDownloads(
             RemoteStore store,
             ThreadPoolExecutor readers,
-            ByteQuota quota,
+            RateBucket quota,
+            Clock clock,
             RemoteCache rangeCache,
             long cacheBytes,
             long maxBatchBytes) {
         this.store = store;
         this.readers = readers;
         this.quota = quota;
+        this.clock = clock;
         this.cache = rangeCache;
         this.maxRangeBytes = (int) Math.max(MIN_RANGE_BYTES, Math.min(MAX_RANGE_BYTES, cacheBytes / RANGES_IN_CACHE));
         // A quarter more, for the ranges that are being read and those that are still being sent.
@@ -109,7 +113,7 @@ final class RangeDownloads {
                 keyOf(segment, extent.position()),
                 buffers.capacityFor(extent.sizeBytes()),
                 share,
-                () -> quota.tryUse(extent.sizeBytes()),
+                () -> quota.takeUnlessInDebt(extent.sizeBytes(), clock.nanos()) == 0,
                 loader(segment, extent));
     }
 

@@ -1,11 +1,12 @@
 package io.highwater.tiering.read;
 
+import io.highwater.scheduling.Clock;
+import io.highwater.scheduling.RateBucket;
 import io.highwater.storage.log.SharedLog;
 import io.highwater.storage.segment.AbortedTxn;
 import io.highwater.storage.segment.BatchHeader;
 import io.highwater.storage.segment.TimestampedOffset;
 import io.highwater.tiering.access.Activity;
-import io.highwater.tiering.access.ByteQuota;
 import io.highwater.tiering.access.RemoteStore;
 import io.highwater.tiering.plan.Span;
 import io.highwater.tiering.read.RangeDownloads.Demand;
@@ -19,7 +20,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.function.IntConsumer;
-import java.util.function.LongSupplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.DefaultRecordBatch;
@@ -34,7 +34,8 @@ public final class RemoteReader {
 
     private final RemoteStore store;
     private final ThreadPoolExecutor readers;
-    private final ByteQuota quota;
+    private final RateBucket quota;
+    private final Clock clock;
     private final RemoteCache indexes;
     private final RemoteCache ranges;
     private final RangeDownloads downloads;
@@ -58,17 +59,18 @@ public final class RemoteReader {
     public RemoteReader(
             RemoteStore store,
             ThreadPoolExecutor readers,
-            ByteQuota quota,
+            RateBucket quota,
             long cacheBytes,
             long maxBatchBytes,
-            LongSupplier monotonicMs) {
+            Clock clock) {
         this.store = store;
         this.readers = readers;
         this.quota = quota;
-        indexes = new RemoteCache(cacheBytes / INDEX_PART, readers, monotonicMs);
-        ranges = new RemoteCache(cacheBytes - cacheBytes / INDEX_PART, readers, monotonicMs);
-        downloads = new RangeDownloads(store, readers, quota, ranges, cacheBytes, maxBatchBytes);
-        speeds = new ReaderSpeeds(monotonicMs);
+        this.clock = clock;
+        indexes = new RemoteCache(cacheBytes / INDEX_PART, readers, clock::monotonicMs);
+        ranges = new RemoteCache(cacheBytes - cacheBytes / INDEX_PART, readers, clock::monotonicMs);
+        downloads = new RangeDownloads(store, readers, quota, clock, ranges, cacheBytes, maxBatchBytes);
+        speeds = new ReaderSpeeds(clock::monotonicMs);
     }
 
     /**
@@ -248,12 +250,12 @@ public final class RemoteReader {
 
     private CompletableFuture<RangeIndex> indexOf(RemoteLogSegmentMetadata segment) {
         Key key = new Key(segment, RangeIndex.class, Key.WHOLE);
-        if (!indexes.has(key) && !quota.tryUse(0)) {
+        if (!indexes.has(key) && quota.take(0, clock.nanos()) > 0) {
             return putOff();
         }
         return indexes.get(key, RangeIndex.class, () -> {
             ByteBuffer offsetIndex = store.index(Activity.FETCH, segment, IndexType.OFFSET);
-            quota.use(offsetIndex.remaining());
+            quota.take(offsetIndex.remaining(), clock.nanos());
             return new RangeIndex(segment, offsetIndex);
         });
     }

@@ -3,8 +3,8 @@ package io.highwater.tiering.read;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.scheduling.Clock;
+import io.highwater.scheduling.RateBucket;
 import io.highwater.tiering.LoneLeader;
-import io.highwater.tiering.access.ByteQuota;
 import io.highwater.tiering.access.RemoteStore;
 import io.highwater.tiering.plan.Lineage;
 import io.highwater.tiering.plan.RemoteLog;
@@ -160,13 +160,24 @@ class DownloadsSweepTest {
                 }
             }
         };
-        ByteQuota unlimited = new ByteQuota(() -> Long.MAX_VALUE, System::nanoTime);
+        Clock clock = new Clock() {
+            @Override
+            public long wallMs() {
+                return nowMs;
+            }
+
+            @Override
+            public long monotonicMs() {
+                return nowMs;
+            }
+        };
+        RateBucket unlimited = new RateBucket(1e18, 1, clock.nanos());
         return new RemoteReader(
                 new RemoteStore(store, Clock.SYSTEM),
                 onlyQueues,
                 unlimited,
                 CACHE_BYTES,
                 Integer.MAX_VALUE,
-                () -> nowMs);
+                clock);
     }
 }
