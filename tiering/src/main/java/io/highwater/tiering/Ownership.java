@@ -1,10 +1,10 @@
 package io.highwater.tiering;
 
+import io.highwater.scheduling.Clock;
 import io.highwater.tiering.store.StoreClaim;
 import java.io.IOException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,7 +21,7 @@ final class Ownership {
 
     private final @Nullable StoreClaim claim;
     private final long periodMs;
-    private final LongSupplier nanos;
+    private final Clock clock;
     private final Runnable onChange;
     private final Workers worker = new Workers("tiering-claim", 1);
 
@@ -35,10 +35,10 @@ final class Ownership {
 
     private long nextLookMs = Long.MIN_VALUE;
 
-    Ownership(@Nullable StoreClaim claim, long roundMs, LongSupplier nanos, Runnable onChange) {
+    Ownership(@Nullable StoreClaim claim, long roundMs, Clock clock, Runnable onChange) {
         this.claim = claim;
         this.periodMs = Math.max(MIN_PERIOD_MS, roundMs);
-        this.nanos = nanos;
+        this.clock = clock;
         this.onChange = onChange;
         this.state = claim == null ? StoreClaim.State.HELD : StoreClaim.State.UNKNOWN;
     }
@@ -85,13 +85,14 @@ final class Ownership {
             return;
         } else if (cause != null) {
             throw new IOException(cause.getMessage(), cause);
-        } else if (sinceMs != null && nowMs() - sinceMs > TimeUnit.SECONDS.toMillis(HangWatch.MAX_SECONDS)) {
+        } else if (sinceMs != null
+                && clock.monotonicMs() - sinceMs > TimeUnit.SECONDS.toMillis(HangWatch.MAX_SECONDS)) {
             throw new IOException("the store does not answer when it is asked for this broker's claim");
         }
     }
 
     private void renew(StoreClaim own) {
-        long nowMs = nowMs();
+        long nowMs = clock.monotonicMs();
         if (nowMs < nextLookMs) {
             return;
         }
@@ -102,7 +103,7 @@ final class Ownership {
                 nextLookMs = nowMs + MIN_PERIOD_MS * 9 / 10;
                 follow(own.look(nowMs));
                 if (isHeld()) {
-                    own.renew(System.currentTimeMillis(), periodMs);
+                    own.renew(clock.wallMs(), periodMs);
                 }
             }
             failure = null;
@@ -120,9 +121,5 @@ final class Ownership {
             state = now;
             onChange.run();
         }
-    }
-
-    private long nowMs() {
-        return TimeUnit.NANOSECONDS.toMillis(nanos.getAsLong());
     }
 }

@@ -1,5 +1,6 @@
 package io.highwater.tiering;
 
+import io.highwater.scheduling.Clock;
 import io.highwater.tiering.access.Activity;
 import java.io.IOException;
 import java.util.Map;
@@ -22,6 +23,7 @@ final class Problems {
     private static final long KEPT_NANOS = TimeUnit.MINUTES.toNanos(5);
 
     private final TieringHost host;
+    private final Clock clock;
     private final Map<Key, Cause> causes = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
@@ -36,8 +38,9 @@ final class Problems {
         boolean run() throws IOException;
     }
 
-    Problems(TieringHost host) {
+    Problems(TieringHost host, Clock clock) {
         this.host = host;
+        this.clock = clock;
     }
 
     /** The result of the step; false if it has failed. */
@@ -60,7 +63,7 @@ final class Problems {
     void onFailure(TopicIdPartition partition, Activity activity, Throwable cause, @Nullable Object place) {
         boolean isExpected = cause instanceof IOException || cause instanceof KafkaException;
         String text = "Cannot " + activity.words() + ": " + (isExpected ? cause.getMessage() : cause);
-        if (!closed && causes.put(new Key(partition, activity), new Cause(text, System.nanoTime(), place)) == null) {
+        if (!closed && causes.put(new Key(partition, activity), new Cause(text, clock.nanos(), place)) == null) {
             host.onEvent(partition.topicPartition(), true, text);
             if (!isExpected) {
                 LOG.error("[{}] {}", partition.topicPartition(), text, cause);
@@ -91,7 +94,7 @@ final class Problems {
     /** Forgets, without an event, what nobody will try again, and reads that nobody has tried for some time. */
     void forget(BiPredicate<TopicIdPartition, Activity> isOver) {
         causes.keySet().removeIf(key -> isOver.test(key.partition, key.activity));
-        long now = System.nanoTime();
+        long now = clock.nanos();
         causes.entrySet()
                 .removeIf(each ->
                         ON_DEMAND.contains(each.getKey().activity) && now - each.getValue().atNanos > KEPT_NANOS);

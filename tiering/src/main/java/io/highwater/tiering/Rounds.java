@@ -46,7 +46,7 @@ final class Rounds {
     private final Clock clock;
     private final RateBucket copyQuota;
     private final Ownership ownership;
-    private final Timers timer = new Timers("highwater-tiering", Clock.SYSTEM);
+    private final Timers timer;
     private final Workers followers;
     private final Workers copiers;
     private final Workers deleters;
@@ -73,12 +73,10 @@ final class Rounds {
         this.settings = settings;
         this.problems = problems;
         this.clock = clock;
+        timer = new Timers("highwater-tiering", clock);
         copyQuota = RateBucket.empty((double) settings.get().copyBytesPerSecond(), BURST_SECONDS, clock.nanos());
         ownership = new Ownership(
-                claim,
-                settings.get().intervalMs(),
-                clock::nanos,
-                () -> tiers.keySet().forEach(this::hurry));
+                claim, settings.get().intervalMs(), clock, () -> tiers.keySet().forEach(this::hurry));
         followers = new Workers("tiering-metadata", settings.get().metadataThreads());
         copiers = new Workers("tiering-copy", settings.get().copyThreads());
         deleters = new Workers("tiering-delete", settings.get().deleteThreads());
@@ -212,7 +210,7 @@ final class Rounds {
                 ids.forEach(id -> problems.onFailure(id, Activity.METADATA, e));
                 return false;
             }
-            SegmentWriter writer = new SegmentWriter(store, log, settings.get(), System::currentTimeMillis);
+            SegmentWriter writer = new SegmentWriter(store, log, settings.get(), clock::wallMs);
             its.forEach(tier -> work(tier, writer));
             if (sweeps) {
                 deleters.repeat(log, () -> {

@@ -2,6 +2,7 @@ package io.highwater.tiering;
 
 import io.highwater.scheduling.Clock;
 import io.highwater.scheduling.RateBucket;
+import io.highwater.scheduling.Stopwatch;
 import io.highwater.scheduling.ThreadPool;
 import io.highwater.scheduling.Threads;
 import io.highwater.storage.log.RemoteEnd;
@@ -78,7 +79,7 @@ public final class Tiering implements AutoCloseable {
         this.settings = settings;
         this.clock = clock;
         store = new RemoteStore(manager, clock);
-        problems = new Problems(host);
+        problems = new Problems(host, clock);
         rounds = new Rounds(host, topic, store, claim, settings, problems, clock);
         hangs = new HangWatch(problems, store);
         readers = new ThreadPool("highwater-tiering-read", atStart.readerThreads(), atStart.maxWaitingReads());
@@ -174,8 +175,7 @@ public final class Tiering implements AutoCloseable {
                         partition,
                         Instant.ofEpochMilli(timestampMs),
                         () -> log.logStartOffset() > start,
-                        reader.find(tiered(partition, log), timestampMs, endOffset)
-                                .orTimeout(timeoutMs, TimeUnit.MILLISECONDS))
+                        clock.orTimeout(reader.find(tiered(partition, log), timestampMs, endOffset), timeoutMs))
                 .thenApply(found -> found.orElseThrow(() -> new ReplicaNotAvailableException("ask again")));
     }
 
@@ -275,10 +275,10 @@ public final class Tiering implements AutoCloseable {
 
     void close(long waitMs) {
         stop();
-        long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(waitMs);
+        Stopwatch waited = new Stopwatch();
         try {
             for (ThreadPoolExecutor pool : pools()) {
-                if (!pool.awaitTermination(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+                if (!pool.awaitTermination(waitMs - waited.elapsedMs(), TimeUnit.MILLISECONDS)) {
                     LOG.warn("A call to the remote store has not ended within {} ms", waitMs);
                     break;
                 }

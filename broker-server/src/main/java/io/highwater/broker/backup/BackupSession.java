@@ -10,7 +10,6 @@ import io.highwater.broker.backup.store.LogIndex;
 import io.highwater.broker.backup.store.StoreRetries;
 import io.highwater.broker.limits.memory.HeapBound;
 import io.highwater.coordination.history.Phrases;
-import io.highwater.scheduling.Clock;
 import io.highwater.scheduling.Timers;
 import io.highwater.tiering.store.MissingObjectException;
 import java.io.IOException;
@@ -57,8 +56,8 @@ final class BackupSession {
     /** Guarded by this. */
     private final Map<Kind, CompletableFuture<Answer>> steps = new EnumMap<>(Kind.class);
 
-    private volatile long askedAtMs = Clock.SYSTEM.monotonicMs();
-    private volatile long workedAtMs = askedAtMs;
+    private volatile long askedAtMs;
+    private volatile long workedAtMs;
     private volatile long leftBytes;
     private volatile @Nullable String whyEnded;
 
@@ -70,6 +69,8 @@ final class BackupSession {
         this.store = store.with(new StoreRetries(options.waitMs(), this::onRetry));
         this.worker = worker;
         this.cut = new Cut(services);
+        this.askedAtMs = services.clock().monotonicMs();
+        this.workedAtMs = askedAtMs;
         this.endWatch = watch.every(WATCH_EVERY_MS, WATCH_EVERY_MS, this::watch);
     }
 
@@ -102,7 +103,7 @@ final class BackupSession {
 
     /** Begins the step, unless it has been asked before. */
     synchronized CompletableFuture<Answer> take(BackupStep step) throws IOException {
-        askedAtMs = Clock.SYSTEM.monotonicMs();
+        askedAtMs = services.clock().monotonicMs();
         CompletableFuture<Answer> begun = steps.get(step.kind());
         if (begun != null) {
             return begun;
@@ -248,7 +249,7 @@ final class BackupSession {
         if (reason != null) {
             throw new TryAgainException(reason);
         }
-        workedAtMs = Clock.SYSTEM.monotonicMs();
+        workedAtMs = services.clock().monotonicMs();
     }
 
     private synchronized boolean isWorking() {
@@ -256,7 +257,7 @@ final class BackupSession {
     }
 
     private void watch() {
-        long nowMs = Clock.SYSTEM.monotonicMs();
+        long nowMs = services.clock().monotonicMs();
         leftBytes = cut.sizeBytes();
         String reason;
         if (nowMs - askedAtMs > MAX_SILENCE_MS) {

@@ -9,7 +9,6 @@ import io.highwater.broker.cluster.balance.state.MoveJson;
 import io.highwater.broker.metrics.Metrics;
 import io.highwater.controlplane.MetadataIdentity;
 import io.highwater.controlplane.access.AccessRule;
-import io.highwater.scheduling.Clock;
 import io.highwater.scheduling.ThreadPool;
 import io.highwater.scheduling.Timers;
 import io.vertx.core.Future;
@@ -70,8 +69,8 @@ public final class Backups {
     /** Throws a {@link ConfigException} if a setting of the store is wrong. */
     public Backups(BackupServices services) {
         this.services = services;
-        this.watch = new Timers("highwater-backup-watch", Clock.SYSTEM);
-        this.ages = new Timers("highwater-backup-age", Clock.SYSTEM);
+        this.watch = new Timers("highwater-backup-watch", services.clock());
+        this.ages = new Timers("highwater-backup-age", services.clock());
         this.store = BackupStore.open(
                 services.config().current(),
                 ObjectWriter.UPLOADS + 1,
@@ -160,11 +159,13 @@ public final class Backups {
             if (present.end("its command has ended it")) {
                 ages.execute(this::findNewest);
             }
-            return present.whenOver()
-                    .thenApply(over -> BackupStep.Answer.DONE)
-                    .completeOnTimeout(BackupStep.Answer.DONE, ANSWER_AFTER_MS, TimeUnit.MILLISECONDS);
+            return services.clock()
+                    .completeOnTimeout(
+                            present.whenOver().thenApply(over -> BackupStep.Answer.DONE),
+                            BackupStep.Answer.DONE,
+                            ANSWER_AFTER_MS);
         }
-        return present.take(step).copy().completeOnTimeout(present.progress(), ANSWER_AFTER_MS, TimeUnit.MILLISECONDS);
+        return services.clock().completeOnTimeout(present.take(step).copy(), present.progress(), ANSWER_AFTER_MS);
     }
 
     private static ApiMessage response(BackupStep.@Nullable Answer answer, @Nullable Throwable failure) {
@@ -189,7 +190,9 @@ public final class Backups {
 
     private double ageSeconds() {
         long newest = newestMs;
-        return newest == NEVER ? Double.POSITIVE_INFINITY : Math.max(0, Clock.SYSTEM.wallMs() - newest) / 1000.0;
+        return newest == NEVER
+                ? Double.POSITIVE_INFINITY
+                : Math.max(0, services.clock().wallMs() - newest) / 1000.0;
     }
 
     /** If the store cannot be read, the age goes on growing. That is no warning: a directory is not there before its first backup. */

@@ -6,7 +6,6 @@ import io.highwater.broker.partition.RoleView;
 import io.highwater.broker.replicas.ProcessLimits;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.coordination.txn.CommitHold;
-import io.highwater.scheduling.Clock;
 import io.highwater.storage.log.LogSnapshot;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,7 +18,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
@@ -61,7 +59,7 @@ final class Cut implements AutoCloseable {
     void hold() throws TryAgainException {
         CommitHold begun = services.transactions().holdCommits(MAX_HOLD_MS);
         hold = begun;
-        timeMs = Clock.SYSTEM.wallMs();
+        timeMs = services.clock().wallMs();
         List<CompletableFuture<Void>> finished = new ArrayList<>();
         for (Partition replica : services.partitions().hosted()) {
             RoleView role = replica.role();
@@ -72,8 +70,8 @@ final class Cut implements AutoCloseable {
             }
         }
         try {
-            CompletableFuture.allOf(finished.toArray(new CompletableFuture<?>[0]))
-                    .orTimeout(2 * MAX_HOLD_MS, TimeUnit.MILLISECONDS)
+            services.clock()
+                    .orTimeout(CompletableFuture.allOf(finished.toArray(new CompletableFuture<?>[0])), 2 * MAX_HOLD_MS)
                     .join();
         } catch (CompletionException e) {
             Throwable cause = Errors.maybeUnwrapException(e);

@@ -24,7 +24,6 @@ import io.highwater.controlplane.PartitionView;
 import io.highwater.controlplane.TieredIndex;
 import io.highwater.controlplane.TopicView;
 import io.highwater.coordination.history.Phrases;
-import io.highwater.scheduling.Clock;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -52,7 +51,7 @@ record FirstBrokerSteps(BackupServices services, BackupStore store, List<Integer
         ClusterImage image = services.currentImage();
         var unused = topicsOf(image);
         BackupId newest = histories.continuedBy(services.clusterId(), MetadataIdentity.of(image));
-        long now = TimeUnit.MILLISECONDS.toSeconds(Clock.SYSTEM.wallMs());
+        long now = TimeUnit.MILLISECONDS.toSeconds(services.clock().wallMs());
         BackupId id = newest == null
                 ? new BackupId(now, histories.freeTag(services.clusterId()))
                 : new BackupId(Math.max(now, newest.epochSecond() + 1), newest.tag());

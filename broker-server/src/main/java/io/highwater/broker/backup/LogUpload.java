@@ -4,7 +4,6 @@ import io.highwater.broker.backup.store.Extent;
 import io.highwater.broker.backup.store.LogIndex;
 import io.highwater.broker.backup.store.LogIndex.Log;
 import io.highwater.broker.backup.store.LogIndex.Piece;
-import io.highwater.scheduling.Clock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -20,12 +19,13 @@ final class LogUpload {
     private final SnapshotBatches batches;
     private final UploadPace pace;
     private final List<Log> done = new ArrayList<>();
-    private long indexPutAtMs = Clock.SYSTEM.monotonicMs();
+    private long indexPutAtMs;
 
     LogUpload(ObjectWriter objects, SnapshotBatches batches, UploadPace pace) {
         this.objects = objects;
         this.batches = batches;
         this.pace = pace;
+        indexPutAtMs = pace.clock().monotonicMs();
     }
 
     /**
@@ -74,11 +74,11 @@ final class LogUpload {
 
     private void nextObject(LeaderSnapshot present, List<Piece> itsPieces) throws IOException {
         objects.nextObject();
-        if (Clock.SYSTEM.monotonicMs() - indexPutAtMs >= PUT_INDEX_EVERY_MS) {
+        if (pace.clock().monotonicMs() - indexPutAtMs >= PUT_INDEX_EVERY_MS) {
             List<Log> soFar = new ArrayList<>(done);
             soFar.add(entryOf(present, itsPieces));
             objects.putProgress(new LogIndex(soFar));
-            indexPutAtMs = Clock.SYSTEM.monotonicMs();
+            indexPutAtMs = pace.clock().monotonicMs();
         }
     }
 

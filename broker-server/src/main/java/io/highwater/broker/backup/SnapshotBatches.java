@@ -1,11 +1,11 @@
 package io.highwater.broker.backup;
 
 import io.highwater.broker.backup.store.Extent;
-import io.highwater.scheduling.Clock;
 import io.highwater.storage.segment.BatchHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -67,18 +67,20 @@ final class SnapshotBatches {
 
     /** Null if all remote records from that offset on have been deleted. */
     private @Nullable ByteBuffer readRemote(LeaderSnapshot log, long from, long to) throws IOException {
-        long deadlineMs = Clock.SYSTEM.monotonicMs() + MAX_REMOTE_WAIT_MS;
+        long deadlineMs = pace.clock().monotonicMs() + MAX_REMOTE_WAIT_MS;
         long localStart = log.records().localStartOffset();
         for (long offset = log.skipDeleted(from); offset < localStart; offset = log.skipDeleted(offset)) {
-            if (log.replica().isGone() || Clock.SYSTEM.monotonicMs() > deadlineMs) {
+            if (log.replica().isGone() || pace.clock().monotonicMs() > deadlineMs) {
                 throw new IOException("the tiered store has not delivered offset " + offset);
             }
             try {
-                Optional<MemoryRecords> read = log.replica()
+                // The original must complete, to return its memory.
+                CompletableFuture<Optional<MemoryRecords>> copy = log.replica()
                         .remote()
                         .copy(offset, READ_BYTES, localStart)
-                        .copy() // the original must complete, to return its memory
-                        .completeOnTimeout(Optional.empty(), 1, TimeUnit.SECONDS)
+                        .copy();
+                Optional<MemoryRecords> read = pace.clock()
+                        .completeOnTimeout(copy, Optional.empty(), 1_000)
                         .join();
                 if (read.isPresent() && read.get().sizeInBytes() > 0) {
                     return below(to, read.get().buffer());

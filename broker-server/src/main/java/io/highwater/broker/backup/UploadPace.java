@@ -44,6 +44,10 @@ final class UploadPace {
         this.quota = RateBucket.empty((double) bytesPerSecond.getAsLong(), BURST_SECONDS, clock.nanos());
     }
 
+    Clock clock() {
+        return clock;
+    }
+
     void checkNotEnded() throws TryAgainException {
         session.checkNotEnded();
     }

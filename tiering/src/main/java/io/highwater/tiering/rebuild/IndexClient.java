@@ -1,5 +1,6 @@
 package io.highwater.tiering.rebuild;
 
+import io.highwater.scheduling.Clock;
 import io.highwater.tiering.metadata.Catalog;
 import io.highwater.tiering.metadata.MetadataTopic;
 import java.io.IOException;
@@ -57,13 +58,13 @@ final class IndexClient implements AutoCloseable {
         consumer.seekToBeginning(List.of(partition));
         long end = consumer.endOffsets(List.of(partition)).getOrDefault(partition, 0L);
         Catalog catalog = new Catalog();
-        long progressNanos = System.nanoTime();
+        long progressNanos = Clock.SYSTEM.nanos();
         while (consumer.position(partition) < end) {
             for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL)) {
                 apply(record, catalog);
-                progressNanos = System.nanoTime();
+                progressNanos = Clock.SYSTEM.nanos();
             }
-            if (System.nanoTime() - progressNanos > MAX_STALL.toNanos()) {
+            if (Clock.SYSTEM.nanos() - progressNanos > MAX_STALL.toNanos()) {
                 throw new IOException(partition + " gives no records from offset " + consumer.position(partition));
             }
         }
@@ -87,7 +88,7 @@ final class IndexClient implements AutoCloseable {
                     index,
                     new RemoteLogSegmentMetadataUpdate(
                             segment.remoteLogSegmentId(),
-                            System.currentTimeMillis(),
+                            Clock.SYSTEM.wallMs(),
                             Optional.empty(),
                             RemoteLogSegmentState.COPY_SEGMENT_FINISHED,
                             segment.brokerId())));

@@ -1,6 +1,5 @@
 package io.highwater.broker.backup.store;
 
-import io.highwater.scheduling.Clock;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -35,7 +34,7 @@ public final class BackupLease implements AutoCloseable {
 
     /** Only warns if it fails, because the right to read must be enough for a restore. */
     public static BackupLease take(BackupStore store, BackupId id, Consumer<String> warnings) {
-        String name = id + ".in-use-until-" + (nowSeconds() + LIMIT.toSeconds()) + "."
+        String name = id + ".in-use-until-" + (nowSeconds(store) + LIMIT.toSeconds()) + "."
                 + UUID.randomUUID().toString().substring(0, 8);
         try {
             store.putMark(name, "A command reads this backup. Delete this object if that command has been killed.\n");
@@ -51,7 +50,7 @@ public final class BackupLease implements AutoCloseable {
         Map<BackupId, String> held = new HashMap<>();
         for (String name : store.marks()) {
             Matcher parts = NAME.matcher(name);
-            if (parts.matches() && Long.parseLong(parts.group(1)) > nowSeconds()) {
+            if (parts.matches() && Long.parseLong(parts.group(1)) > nowSeconds(store)) {
                 held.put(Objects.requireNonNull(BackupId.ofObject(name)), store.manifestsLocation() + "/" + name);
             }
         }
@@ -79,7 +78,7 @@ public final class BackupLease implements AutoCloseable {
         }
     }
 
-    private static long nowSeconds() {
-        return TimeUnit.MILLISECONDS.toSeconds(Clock.SYSTEM.wallMs());
+    private static long nowSeconds(BackupStore store) {
+        return TimeUnit.MILLISECONDS.toSeconds(store.clock().wallMs());
     }
 }

@@ -190,6 +190,10 @@ public final class BackupStore implements AutoCloseable {
         return calls.answeredAtMs();
     }
 
+    Clock clock() {
+        return calls.clock();
+    }
+
     /** The names of objects whose uploads have left something, of all clusters. */
     List<String> unfinishedUploads() throws IOException {
         return calls.begin(MANIFESTS, retries, objects::unfinishedUploads).await();

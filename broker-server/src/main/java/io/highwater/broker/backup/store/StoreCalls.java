@@ -47,6 +47,10 @@ public final class StoreCalls {
         return new Call<>(key, retries, work);
     }
 
+    Clock clock() {
+        return clock;
+    }
+
     void onAnswer() {
         answeredAtMs = clock.monotonicMs();
     }
