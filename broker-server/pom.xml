@@ -188,6 +188,7 @@
                 <include>io/highwater/broker/metrics/watch/FailTestOnStall*.class</include>
                 <include>io/highwater/broker/net/LogLines*.class</include>
                 <include>io/highwater/broker/time/AwaitDefaults*.class</include>
+                <include>io/highwater/broker/time/SkippingClock*.class</include>
                 <include>io/highwater/broker/net/Loopback.class</include>
                 <include>io/highwater/broker/security/TestCertificate.class</include>
                 <include>io/highwater/broker/security/TestCertificates.class</include>

@@ -49,16 +49,16 @@ public final class ConsoleAssembly implements ConsolePlugin {
                 node.image(),
                 node.topicSettings(),
                 node.quorum(),
-                Clock.SYSTEM::wallMs,
+                node.clock()::wallMs,
                 thread,
                 node.dependsOnClient());
-        SchemaRegistry registry = schemaRegistry(node.config());
+        SchemaRegistry registry = schemaRegistry(node.config(), node.clock());
         AtomicReference<@Nullable RecordSearches> records = new AtomicReference<>();
         Consumer<BrokerParts> onBroker = broker -> {
             SetbackWatch setbacks = new SetbackWatch(why, broker.groups(), broker.marks());
             thread.every(CommitMarks.PERIOD_MS, setbacks::look);
             RecordSearches searches =
-                    new RecordSearches(broker.reads().apply(RecordSearches.maxBatchBytes()), registry);
+                    new RecordSearches(broker.reads().apply(RecordSearches.maxBatchBytes()), registry, node.clock());
             broker.atStop().accept(searches::close);
             records.set(searches);
         };
@@ -67,7 +67,7 @@ public final class ConsoleAssembly implements ConsolePlugin {
         }
         StepMode stepMode = node.config().getBoolean("highwater.step.enabled")
                 ? new StepMode(
-                        nodeId, id -> topicName(node.image().get(), id), node.lagCheck(), Clock.SYSTEM::monotonicMs)
+                        nodeId, id -> topicName(node.image().get(), id), node.lagCheck(), node.clock()::monotonicMs)
                 : null;
         ClusterSteps steps = new ClusterSteps(
                 nodeId,
@@ -75,14 +75,15 @@ public final class ConsoleAssembly implements ConsolePlugin {
                 node.image(),
                 (broker, command) -> node.peers()
                         .post(broker, ApiRoutes.stepAtOneBroker(command), null, StepState.class, command.timeoutMs()),
-                thread);
+                thread,
+                node.clock());
         ClusterView view = new ClusterView(
                 node.status(),
                 node.peers(),
                 node.image(),
                 node.controllerId(),
                 node.topicSettings(),
-                Clock.SYSTEM::wallMs,
+                node.clock()::wallMs,
                 thread);
         return new Console(
                 onBroker,
@@ -97,15 +98,15 @@ public final class ConsoleAssembly implements ConsolePlugin {
     }
 
     @Override
-    public void check(BrokerConfig config) {
-        SchemaRegistry registry = schemaRegistry(config);
+    public void check(BrokerConfig config, Clock clock) {
+        SchemaRegistry registry = schemaRegistry(config, clock);
         if (registry != null) {
             registry.close();
         }
     }
 
     /** Null unless the node's own settings name one. */
-    private static @Nullable SchemaRegistry schemaRegistry(BrokerConfig config) {
+    private static @Nullable SchemaRegistry schemaRegistry(BrokerConfig config, Clock clock) {
         String prefix = BrokerConfig.SCHEMA_REGISTRY_OPTIONS;
         Map<String, String> given = new HashMap<>();
         config.fromFile().forEach((name, value) -> {
@@ -118,7 +119,7 @@ public final class ConsoleAssembly implements ConsolePlugin {
         }
         try {
             int maxBytes = (int) HeapBound.DECODED.bytes();
-            return new SchemaRegistry(new RegistrySettings(prefix, given), maxBytes, Clock.SYSTEM);
+            return new SchemaRegistry(new RegistrySettings(prefix, given), maxBytes, clock);
         } catch (KafkaException e) {
             throw new InvalidSettingException(
                     prefix + "url", "the settings of the schema registry cannot be used: " + e.getMessage());

@@ -26,6 +26,7 @@ import io.highwater.controlplane.PartitionView;
 import io.highwater.controlplane.QuorumState;
 import io.highwater.controlplane.TopicView;
 import io.highwater.replication.FollowerView;
+import io.highwater.scheduling.Clock;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -151,7 +152,7 @@ final class AskedCluster {
                 .map(id -> new QuorumState.Voter(id, !silentVoters.contains(id)))
                 .toList();
         return new Inquiry(
-                new BrokerStatus(101, "cluster", new Journal(() -> 5), new IsrHistory(() -> 5)),
+                new BrokerStatus(101, "cluster", new Journal(() -> 5), new IsrHistory(() -> 5), Clock.SYSTEM),
                 (broker, request) -> CompletableFuture.completedFuture(answer(image, broker, request)),
                 () -> image,
                 new TopicSettings(setting -> 2),

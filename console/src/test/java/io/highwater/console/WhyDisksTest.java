@@ -21,6 +21,7 @@ import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.ImageBuilder;
 import io.highwater.controlplane.QuorumState;
 import io.highwater.replication.FollowerView;
+import io.highwater.scheduling.Clock;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -165,7 +166,7 @@ class WhyDisksTest {
                         new NodeFacts.RefusedClients(List.of(), List.of()),
                         conditions)));
         return new Inquiry(
-                new BrokerStatus(1, "cluster", new Journal(() -> 5), new IsrHistory(() -> 5)),
+                new BrokerStatus(1, "cluster", new Journal(() -> 5), new IsrHistory(() -> 5), Clock.SYSTEM),
                 (broker, request) -> answer,
                 () -> image,
                 new TopicSettings(setting -> null),

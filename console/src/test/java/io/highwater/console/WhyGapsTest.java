@@ -15,6 +15,7 @@ import io.highwater.controlplane.BrokerView;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.ImageBuilder;
 import io.highwater.controlplane.QuorumState;
+import io.highwater.scheduling.Clock;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -34,7 +35,7 @@ class WhyGapsTest {
             .topic(TestImages.topic("__consumer_offsets", 1, 2))
             .build();
     private final Inquiry why = new Inquiry(
-            new BrokerStatus(1, "cluster", new Journal(() -> 5), new IsrHistory(() -> 5)),
+            new BrokerStatus(1, "cluster", new Journal(() -> 5), new IsrHistory(() -> 5), Clock.SYSTEM),
             WhyGapsTest::ask,
             () -> image,
             new TopicSettings(setting -> null),
@@ -67,7 +68,7 @@ class WhyGapsTest {
     void slowBrokersDoNotHoldTheAnswerUpBeyondItsDeadline() throws Exception {
         AtomicLong clockMs = new AtomicLong();
         Inquiry slow = new Inquiry(
-                new BrokerStatus(1, "cluster", new Journal(() -> 5), new IsrHistory(() -> 5)),
+                new BrokerStatus(1, "cluster", new Journal(() -> 5), new IsrHistory(() -> 5), Clock.SYSTEM),
                 (broker, request) -> new CompletableFuture<>(),
                 () -> image,
                 new TopicSettings(setting -> null),

@@ -46,7 +46,8 @@ class WhyHealthTest {
     private final Set<Integer> silent = new HashSet<>();
     private List<ReplicaAnswer> troubled = List.of();
     private final MemoryBudget memory = new MemoryBudget(1L << 30, Clock.SYSTEM, tick -> {});
-    private final BrokerStatus self = new BrokerStatus(9, "cluster", new Journal(() -> 5), new IsrHistory(() -> 5));
+    private final BrokerStatus self =
+            new BrokerStatus(9, "cluster", new Journal(() -> 5), new IsrHistory(() -> 5), Clock.SYSTEM);
     private int controller = 1;
     private Runnable whileAsked = () -> {};
     private List<QuorumState.Voter> voters = List.of();

@@ -17,6 +17,7 @@ import io.highwater.console.why.WhyReport;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.ImageBuilder;
 import io.highwater.controlplane.QuorumState;
+import io.highwater.scheduling.Clock;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -178,7 +179,7 @@ class WhyRefusalsTest {
                 .topic(TestImages.topic("orders", 1, 3))
                 .build();
         return new Inquiry(
-                new BrokerStatus(9, "cluster", new Journal(() -> 5), new IsrHistory(() -> 5)),
+                new BrokerStatus(9, "cluster", new Journal(() -> 5), new IsrHistory(() -> 5), Clock.SYSTEM),
                 (broker, request) -> CompletableFuture.completedFuture(answer),
                 () -> image,
                 new TopicSettings(setting -> null),

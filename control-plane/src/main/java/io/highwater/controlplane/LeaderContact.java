@@ -1,6 +1,6 @@
 package io.highwater.controlplane;
 
-import java.util.concurrent.TimeUnit;
+import io.highwater.scheduling.Clock;
 
 /**
  * The last response to a fetch of metadata.
@@ -11,6 +11,6 @@ import java.util.concurrent.TimeUnit;
  */
 public record LeaderContact(int nodeId, long atNanos, boolean hasEnded) {
     public long ageMs() {
-        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - atNanos);
+        return Clock.SYSTEM.msSince(atNanos);
     }
 }

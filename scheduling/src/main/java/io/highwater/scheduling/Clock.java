@@ -2,7 +2,6 @@ package io.highwater.scheduling;
 
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -14,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * The current time, as a wall clock and as a monotonic clock, and the timers that follow it. A node gets its clock from
  * its host, so a test can skip time. Any thread.
  */
-public interface Clock {
+public interface Clock extends Scheduler {
     /** The machine's clocks. {@code ArchitectureTest} lists who may use them. */
     Clock SYSTEM = new Clock() {
         @Override
@@ -59,19 +58,11 @@ public interface Clock {
         return executor.schedule(task, delay, unit);
     }
 
-    /**
-     * Runs a task after a delay, on a thread that all nodes of the JVM share. The task must not wait.
-     *
-     * @return cancels the task if it has not begun
-     */
+    /** The task runs on a thread that all nodes of the JVM share, and must not wait. */
+    @Override
     default Runnable after(long delayMs, Runnable task) {
         Future<?> timer = schedule(SharedTimer.THREAD, () -> Timers.runLogging(task), delayMs, TimeUnit.MILLISECONDS);
         return () -> timer.cancel(false);
-    }
-
-    /** Runs each task by {@link #after}. */
-    default Executor delayed(long delayMs) {
-        return task -> after(delayMs, task);
     }
 
     /** As {@link CompletableFuture#orTimeout}, by {@link #after}. */

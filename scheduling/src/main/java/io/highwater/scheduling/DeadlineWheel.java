@@ -45,11 +45,7 @@ public final class DeadlineWheel implements Deadlines, AutoCloseable {
     private boolean closed;
 
     /** Starts the thread. */
-    public DeadlineWheel() {
-        this(Clock.SYSTEM);
-    }
-
-    DeadlineWheel(Clock clock) {
+    public DeadlineWheel(Clock clock) {
         this.clock = clock;
         startNanos = clock.nanos();
         Arrays.fill(notBefore, Long.MAX_VALUE);
@@ -136,7 +132,8 @@ public final class DeadlineWheel implements Deadlines, AutoCloseable {
                 if (wakeTick == Long.MAX_VALUE) {
                     earlier.await();
                 } else {
-                    earlier.awaitNanos(startNanos + TimeUnit.MILLISECONDS.toNanos(wakeTick * TICK_MS) - clock.nanos());
+                    clock.awaitSignal(
+                            earlier, startNanos + TimeUnit.MILLISECONDS.toNanos(wakeTick * TICK_MS) - clock.nanos());
                 }
             }
         } catch (InterruptedException e) {

@@ -22,10 +22,11 @@ public final class Repeater {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition sooner = lock.newCondition();
     private final Thread thread;
+    private final Clock clock;
     private volatile boolean isStopped;
 
     /** Guarded by the lock. */
-    private long dueMs = Clock.SYSTEM.monotonicMs();
+    private long dueMs;
 
     /**
      * Does nothing before {@link #start}.
@@ -33,10 +34,12 @@ public final class Repeater {
      * @param task returns the time from its start to that of its next run, in milliseconds
      * @param atEnd runs last on that thread
      */
-    public Repeater(String name, LongSupplier task, Runnable atEnd) {
+    public Repeater(String name, LongSupplier task, Runnable atEnd, Clock clock) {
+        this.clock = clock;
+        dueMs = clock.monotonicMs();
         thread = Threads.create(name, () -> {
             while (awaitTurn()) {
-                long startMs = Clock.SYSTEM.monotonicMs();
+                long startMs = clock.monotonicMs();
                 runBy(startMs + runOnce(task));
             }
             atEnd.run();
@@ -50,7 +53,7 @@ public final class Repeater {
 
     /** A run begins within this time, or after the one that is under way. Any thread; does not wait for the task. */
     public void runWithin(long delayMs) {
-        runBy(Clock.SYSTEM.monotonicMs() + delayMs);
+        runBy(clock.monotonicMs() + delayMs);
     }
 
     /** Waits for the task. It is not interrupted, because that would close a file that it syncs. */
@@ -90,8 +93,8 @@ public final class Repeater {
     private boolean awaitTurn() {
         lock.lock();
         try {
-            for (long leftMs; !isStopped && (leftMs = dueMs - Clock.SYSTEM.monotonicMs()) > 0; ) {
-                sooner.await(leftMs, TimeUnit.MILLISECONDS);
+            for (long leftMs; !isStopped && (leftMs = dueMs - clock.monotonicMs()) > 0; ) {
+                clock.awaitSignal(sooner, TimeUnit.MILLISECONDS.toNanos(leftMs));
             }
             dueMs = Long.MAX_VALUE;
             return !isStopped;

@@ -31,6 +31,27 @@ public final class Threads {
     }
 
     /**
+     * Returns the exit code of a process. An interrupt does not end the wait. {@link Process#onExit} would need the
+     * JVM's common pool.
+     */
+    public static int awaitExit(Process process) {
+        boolean wasInterrupted = false;
+        try {
+            while (true) {
+                try {
+                    return process.waitFor();
+                } catch (InterruptedException e) {
+                    wasInterrupted = true;
+                }
+            }
+        } finally {
+            if (wasInterrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    /**
      * For a pool. Its threads belong to the node of the calling thread, even if another thread starts them. They are
      * {@code name-1}, {@code name-2} and so on, unless the pool has only one.
      */

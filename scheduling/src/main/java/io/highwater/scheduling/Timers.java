@@ -4,7 +4,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -12,7 +11,7 @@ import org.slf4j.LoggerFactory;
  * Named threads for tasks that run later or repeatedly, by a {@link Clock}. The tasks may wait; their owner limits their
  * number. What a task throws is logged. The shutdown cancels the tasks that are not due yet. Any thread.
  */
-public final class Timers extends ScheduledThreadPoolExecutor {
+public final class Timers extends ScheduledThreadPoolExecutor implements Scheduler {
     private static final Logger LOG = LoggerFactory.getLogger(Timers.class);
 
     private final Clock clock;
@@ -36,11 +35,8 @@ public final class Timers extends ScheduledThreadPoolExecutor {
         setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 
-    /**
-     * Runs a task once. Does nothing after the shutdown.
-     *
-     * @return cancels the task if it has not begun
-     */
+    /** Does nothing after the shutdown. */
+    @Override
     public Runnable after(long delayMs, Runnable task) {
         try {
             Future<?> timer = clock.schedule(this, () -> runLogging(task), delayMs, TimeUnit.MILLISECONDS);
@@ -50,17 +46,6 @@ public final class Timers extends ScheduledThreadPoolExecutor {
         }
     }
 
-    /**
-     * Repeats a task, {@code intervalMs} after the end of each run, also of one that has failed.
-     *
-     * @return ends the repetition
-     */
-    public Runnable every(long firstMs, long intervalMs, Runnable task) {
-        Repetition repetition = new Repetition(intervalMs, task);
-        repetition.runAfter(firstMs);
-        return repetition::end;
-    }
-
     static void runLogging(Runnable task) {
         try {
             task.run();
@@ -68,35 +53,6 @@ public final class Timers extends ScheduledThreadPoolExecutor {
             FatalErrors.check(e);
             LOG.error(
                     "A task of the thread {} has failed", Thread.currentThread().getName(), e);
-        }
-    }
-
-    private final class Repetition {
-        private final long intervalMs;
-        private final Runnable task;
-
-        /** Null after the end. Guarded by this. */
-        private @Nullable Runnable cancelNext = () -> {};
-
-        Repetition(long intervalMs, Runnable task) {
-            this.intervalMs = intervalMs;
-            this.task = task;
-        }
-
-        synchronized void runAfter(long delayMs) {
-            if (cancelNext != null) {
-                cancelNext = after(delayMs, () -> {
-                    runLogging(task);
-                    runAfter(intervalMs);
-                });
-            }
-        }
-
-        synchronized void end() {
-            if (cancelNext != null) {
-                cancelNext.run();
-                cancelNext = null;
-            }
         }
     }
 }

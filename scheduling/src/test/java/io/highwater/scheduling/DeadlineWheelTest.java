@@ -12,7 +12,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class DeadlineWheelTest {
-    private final DeadlineWheel wheel = new DeadlineWheel();
+    private final DeadlineWheel wheel = new DeadlineWheel(Clock.SYSTEM);
 
     @AfterEach
     void close() {

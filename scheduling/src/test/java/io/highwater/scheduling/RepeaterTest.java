@@ -52,7 +52,7 @@ class RepeaterTest {
     }
 
     private Repeater start(LongSupplier task) {
-        Repeater repeater = new Repeater("repeater", task, () -> ended.complete(true));
+        Repeater repeater = new Repeater("repeater", task, () -> ended.complete(true), Clock.SYSTEM);
         repeater.start();
         return repeater;
     }

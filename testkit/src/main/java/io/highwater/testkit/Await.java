@@ -1,5 +1,6 @@
 package io.highwater.testkit;
 
+import io.highwater.scheduling.Clock;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -22,9 +23,9 @@ final class Await {
      * @throws AssertionError if it does not
      */
     static void until(BooleanSupplier condition, Duration atMost, Supplier<String> failure) {
-        long deadlineNanos = System.nanoTime() + atMost.toNanos();
+        long deadlineNanos = Clock.SYSTEM.nanos() + atMost.toNanos();
         while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - deadlineNanos > 0) {
+            if (Clock.SYSTEM.nanos() - deadlineNanos > 0) {
                 throw new AssertionError("not within " + atMost.toMillis() + " ms: " + failure.get());
             }
             if (Thread.interrupted()) {

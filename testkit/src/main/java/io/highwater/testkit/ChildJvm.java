@@ -1,5 +1,6 @@
 package io.highwater.testkit;
 
+import io.highwater.scheduling.Clock;
 import io.highwater.scheduling.Threads;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -53,7 +54,8 @@ final class ChildJvm {
             send(verb, words);
             List<String> said = hasEnded
                     ? List.of()
-                    : response.completeOnTimeout(List.of(), MAX_RESPONSE_MINUTES, TimeUnit.MINUTES)
+                    : Clock.SYSTEM
+                            .completeOnTimeout(response, List.of(), TimeUnit.MINUTES.toMillis(MAX_RESPONSE_MINUTES))
                             .join();
             if (said.isEmpty()) {
                 throw new IOException("no response to " + verb);
@@ -102,7 +104,7 @@ final class ChildJvm {
         hasEnded = true;
         response.complete(List.of());
         System.err.println("The process " + pid() + " with Highwater's brokers has ended with the status "
-                + process.onExit().join().exitValue());
+                + Threads.awaitExit(process));
         Directories.delete(directory);
     }
 }

@@ -1,6 +1,7 @@
 package io.highwater.testkit;
 
 import io.highwater.broker.config.SettingTable;
+import io.highwater.scheduling.Clock;
 import io.highwater.scheduling.ThreadPool;
 import io.highwater.scheduling.Threads;
 import java.io.BufferedReader;
@@ -119,8 +120,9 @@ final class ChildMain {
     }
 
     private void end(Path directory) {
-        CompletableFuture.runAsync(() -> clusters.values().forEach(PlainBrokers::close), worker)
-                .orTimeout(MAX_END_SECONDS, TimeUnit.SECONDS)
+        var closed = CompletableFuture.runAsync(() -> clusters.values().forEach(PlainBrokers::close), worker);
+        Clock.SYSTEM
+                .orTimeout(closed, TimeUnit.SECONDS.toMillis(MAX_END_SECONDS))
                 .whenComplete((done, failure) -> Directories.delete(directory))
                 .join();
     }

@@ -1,5 +1,6 @@
 package io.highwater.testkit;
 
+import io.highwater.scheduling.Clock;
 import io.highwater.testkit.MemberConnections.Member;
 import java.io.IOException;
 import java.util.HashMap;
@@ -39,7 +40,7 @@ final class EndedMembers {
     private final List<TestBroker> brokers;
     private final MemberConnections connections;
     private final long maxReturnMs;
-    private final long startNanos = System.nanoTime();
+    private final long startNanos = Clock.SYSTEM.nanos();
 
     /** Why the last pass was not the final one; empty if it was. */
     private String obstacle = "";
@@ -61,7 +62,7 @@ final class EndedMembers {
             LockSupport.parkNanos(PAUSE_NANOS);
         }
         obstacle = "";
-        boolean mayWait = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos) < maxReturnMs;
+        boolean mayWait = Clock.SYSTEM.msSince(startNanos) < maxReturnMs;
         for (TestBroker broker : brokers) {
             if (!broker.isRunning() || ClusterInspection.isFenced(brokers, broker.id())) {
                 continue;

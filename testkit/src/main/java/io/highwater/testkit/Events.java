@@ -1,6 +1,7 @@
 package io.highwater.testkit;
 
 import io.highwater.broker.partition.PartitionEvents;
+import io.highwater.scheduling.Clock;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -9,7 +10,6 @@ import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +22,7 @@ final class Events {
     /** Number of events in an error message. */
     static final int SHOWN = 50;
 
-    private final long startNanos = System.nanoTime();
+    private final long startNanos = Clock.SYSTEM.nanos();
     private final Deque<Event> last = new ArrayDeque<>();
 
     /** @param partition the partition that it concerns; null if it concerns all */
@@ -37,7 +37,7 @@ final class Events {
         if (last.size() == KEPT) {
             last.poll();
         }
-        long ms = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+        long ms = Clock.SYSTEM.msSince(startNanos);
         last.add(new Event(partition, String.format(Locale.ROOT, "%,9d ms  broker %d  %s", ms, broker, what)));
     }
 

@@ -230,8 +230,7 @@ public final class TestBroker {
                                     Authorizer.ALLOWS_EVERYTHING,
                                     listener -> events.recording(id, listener),
                                     restores * PRODUCER_IDS_BETWEEN_RESTORES,
-                                    () -> isDamaged,
-                                    Clock.SYSTEM),
+                                    () -> isDamaged),
                             preparation));
             running = broker;
             if (registry != null) {
@@ -257,9 +256,9 @@ public final class TestBroker {
     /** An empty controller votes for any other, also for one that lacks committed metadata. */
     private void awaitElection(ScheduledFuture<?> timeout) {
         String reason = "it has a new disk, and waits until the others have elected an active one";
-        long endNanos = System.nanoTime() + MAX_ELECTION_WAIT.toNanos();
+        long endNanos = Clock.SYSTEM.nanos() + MAX_ELECTION_WAIT.toNanos();
         Await.until(
-                () -> !ClusterInspection.isElecting(brokers) || timeout.isDone() || System.nanoTime() - endNanos > 0,
+                () -> !ClusterInspection.isElecting(brokers) || timeout.isDone() || Clock.SYSTEM.nanos() - endNanos > 0,
                 Await.TIMEOUT,
                 () -> reason);
         if (timeout.isDone()) {

@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -29,8 +28,7 @@ final class TestNetwork implements AutoCloseable {
     private final Map<Integer, Integer> brokerByPort = new ConcurrentHashMap<>();
     private final Timers clock = new Timers("highwater-testkit-clock", Clock.SYSTEM);
     private final ConnectedClients clients;
-    private final MemberConnections members =
-            new MemberConnections(() -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+    private final MemberConnections members = new MemberConnections(Clock.SYSTEM::monotonicMs);
 
     private final boolean isKafka3;
 

@@ -2,6 +2,7 @@ package io.highwater.testkit;
 
 import io.highwater.broker.boot.NodeInspection;
 import io.highwater.broker.inspection.ReplicaState;
+import io.highwater.scheduling.Clock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -66,10 +67,10 @@ final class TopicEmptying {
         if (cluster.partitionCount(Topic.TRANSACTION_STATE_TOPIC_NAME) == 0) {
             return;
         }
-        long nowMs = System.currentTimeMillis();
+        long nowMs = Clock.SYSTEM.wallMs();
         Set<String> open = openSince(nowMs);
-        long startNanos = System.nanoTime();
-        while (!open.isEmpty() && System.nanoTime() - startNanos < COMMIT_WAIT_NANOS) {
+        long startNanos = Clock.SYSTEM.nanos();
+        while (!open.isEmpty() && Clock.SYSTEM.nanos() - startNanos < COMMIT_WAIT_NANOS) {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
             open = openSince(nowMs);
         }

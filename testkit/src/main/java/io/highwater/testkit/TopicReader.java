@@ -1,5 +1,6 @@
 package io.highwater.testkit;
 
+import io.highwater.scheduling.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -52,11 +53,11 @@ final class TopicReader implements AutoCloseable {
      * @param history for the message of a failure
      */
     List<TestRecord> read(int count, Duration atMost, Supplier<String> history) {
-        long deadlineNanos = System.nanoTime() + atMost.toNanos();
+        long deadlineNanos = Clock.SYSTEM.nanos() + atMost.toNanos();
         Await.until(
                 () -> {
                     poll();
-                    return records.size() >= count || System.nanoTime() - deadlineNanos > 0;
+                    return records.size() >= count || Clock.SYSTEM.nanos() - deadlineNanos > 0;
                 },
                 atMost.plus(Await.TIMEOUT),
                 history);

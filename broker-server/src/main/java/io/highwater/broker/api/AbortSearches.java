@@ -3,6 +3,7 @@ package io.highwater.broker.api;
 import io.highwater.broker.disk.DirectoryDisk;
 import io.highwater.broker.disk.DiskWorkers;
 import io.highwater.broker.disk.ReadSequence;
+import io.highwater.scheduling.Stopwatch;
 import io.vertx.core.Future;
 import java.util.concurrent.TimeUnit;
 
@@ -34,7 +35,7 @@ public final class AbortSearches {
     public final class Search implements ReadSequence.Workers {
         private final ApiRequest request;
         private boolean hasBegun;
-        private long startNanos;
+        private final Stopwatch searching = new Stopwatch();
 
         private Search(ApiRequest request) {
             this.request = request;
@@ -48,7 +49,7 @@ public final class AbortSearches {
                     () -> disk.read(directory, () -> {
                         if (!hasBegun) {
                             hasBegun = true;
-                            startNanos = System.nanoTime();
+                            searching.restart();
                         }
                         work.run();
                     }));
@@ -56,7 +57,7 @@ public final class AbortSearches {
 
         /** Whether the remaining partitions are left to the next fetch. */
         public boolean isLate() {
-            return hasBegun && System.nanoTime() - startNanos > MAX_NANOS;
+            return hasBegun && searching.elapsedNanos() > MAX_NANOS;
         }
     }
 }

@@ -149,11 +149,8 @@ public record ApiRequest(
         onDoneWithRecords.run();
     }
 
-    /** Its client, at this moment. */
-    public ClientAct act() {
-        return new ClientAct(
-                System.currentTimeMillis(),
-                clientId(),
-                client().address().getAddress().getHostAddress());
+    /** Its client, at this wall time. */
+    public ClientAct act(long wallMs) {
+        return new ClientAct(wallMs, clientId(), client().address().getAddress().getHostAddress());
     }
 }

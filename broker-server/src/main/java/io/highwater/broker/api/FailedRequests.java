@@ -2,6 +2,7 @@ package io.highwater.broker.api;
 
 import io.highwater.controlplane.access.ErrorAnswers;
 import io.highwater.scheduling.FatalErrors;
+import io.highwater.scheduling.Stopwatch;
 import io.highwater.wire.frame.LimitException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -23,17 +24,11 @@ final class FailedRequests {
 
     private static final Logger LOG = LoggerFactory.getLogger(FailedRequests.class);
 
-    /** By API: when the next failure may be logged. */
+    /** By API: the age at which the next failure may be logged. */
     private final AtomicLongArray quietUntilNanos = new AtomicLongArray(ApiKeys.values().length);
 
+    private final Stopwatch age = new Stopwatch();
     private final AtomicLong unlogged = new AtomicLong();
-
-    FailedRequests() {
-        long nowNanos = System.nanoTime();
-        for (int i = 0; i < quietUntilNanos.length(); i++) {
-            quietUntilNanos.set(i, nowNanos);
-        }
-    }
 
     /**
      * Creates the response. Reads the request's body, but not its records.
@@ -54,7 +49,7 @@ final class FailedRequests {
             // connects again.
             throw new UnanswerableException(Errors.UNSUPPORTED_VERSION, cause.toString());
         }
-        log(request, cause, System.nanoTime());
+        log(request, cause, age.elapsedNanos());
         return answerOf(request, cause);
     }
 

@@ -15,11 +15,9 @@ import java.util.EnumSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
@@ -54,10 +52,11 @@ public final class LongWork implements AutoCloseable {
     private final MemoryPool responses;
     private final long maxResponseBytes;
     private final LongFunction<Executor> after;
-    private final TurnQueue queue = new TurnQueue(WORKERS, MemoryBudget.NEXT_TICK);
+    private final Executor nextTick;
+private final TurnQueue queue;
 
     /** Apart, because a request may still hold a place in {@link #queue} when its response is ready. */
-    private final TurnQueue computations = new TurnQueue(WORKERS, MemoryBudget.NEXT_TICK);
+    private final TurnQueue computations;
 
     private final Map<Optional<DirectoryDisk>, TurnQueue> searches = new ConcurrentHashMap<>();
 
@@ -68,7 +67,7 @@ public final class LongWork implements AutoCloseable {
 
     /** Starts threads when they are needed. */
     public LongWork(MemoryBudget memory) {
-        this(memory, ms -> CompletableFuture.delayedExecutor(ms, TimeUnit.MILLISECONDS, Runnable::run));
+        this(memory, memory.clock()::delayed);
     }
 
     /** @param after gives what runs a task after so many milliseconds */
@@ -76,6 +75,9 @@ public final class LongWork implements AutoCloseable {
         this.responses = memory.pool(Pool.RESPONSES);
         this.maxResponseBytes = memory.bytes(HeapBound.ONE_RESPONSE);
         this.after = after;
+        this.nextTick = memory.clock().delayed(MemoryBudget.TICK_MS);
+        this.queue = new TurnQueue(WORKERS, nextTick);
+this.computations = new TurnQueue(WORKERS, nextTick);
     }
 
     /** Whether the requests of an API are small, and nobody knows the size of a response before it is made. */
@@ -175,8 +177,8 @@ public final class LongWork implements AutoCloseable {
      * @param disk that it may wait for, if any; each has places of its own
      */
     public <T> Future<T> search(ApiRequest request, @Nullable DirectoryDisk disk, Supplier<Future<T>> search) {
-        TurnQueue places = searches.computeIfAbsent(
-                Optional.ofNullable(disk), absent -> new TurnQueue(SEARCHES, MemoryBudget.NEXT_TICK));
+        TurnQueue places =
+                searches.computeIfAbsent(Optional.ofNullable(disk), absent -> new TurnQueue(SEARCHES, nextTick));
         Promise<T> result = Promise.promise();
         ask(places, lineOf(request.client().owner(), request.api().id), () -> true, turn -> {
             Future<T> searching = request.client().closed().isComplete()

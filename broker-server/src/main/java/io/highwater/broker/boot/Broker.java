@@ -19,6 +19,7 @@ import io.highwater.controlplane.format.InitialVoters;
 import io.highwater.controlplane.format.NodeFormat;
 import io.highwater.scheduling.Clock;
 import io.highwater.scheduling.FatalErrors;
+import io.highwater.scheduling.Stopwatch;
 import io.highwater.storage.codec.Codecs;
 import io.highwater.storage.dir.DirectoryRefusedException;
 import io.highwater.storage.dir.LogDirectory;
@@ -26,7 +27,6 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.vertx.core.Future;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -74,14 +74,13 @@ public final class Broker {
         this.preparation = host.preparation();
         this.origin = origin;
         this.stopRequest = stopRequest;
-        this.waits = waits(config, stopRequest);
+        this.waits = waits(config, stopRequest, host.clock());
         this.steps = new StartSteps(stopRequest, waits);
         this.parts = new NodeAssembly(config, host, stopRequest, waits, steps, readiness);
     }
 
-    static Waits waits(BrokerConfig config, StopRequest stopRequest) {
-        return new Waits(
-                stopRequest, config.getLong("server.max.startup.time.ms"), Clock.SYSTEM::monotonicMs, LOG::info);
+    static Waits waits(BrokerConfig config, StopRequest stopRequest, Clock clock) {
+        return new Waits(stopRequest, config.getLong("server.max.startup.time.ms"), clock::monotonicMs, LOG::info);
     }
 
     /**
@@ -213,7 +212,7 @@ public final class Broker {
     }
 
     private void start() throws DirectoryRefusedException, IOException {
-        long startNanos = System.nanoTime();
+        Stopwatch starting = new Stopwatch();
         try (ReservedPorts held = isDryRun ? ReservedPorts.of(List.of()) : ReservedPorts.of(config)) {
             ports.putAll(held.byListener());
             OfflineDirectories offline = OfflineDirectories.of(Node.settings(config, ports), false);
@@ -245,7 +244,7 @@ public final class Broker {
             }
             controlPlane.start();
             steps.done("being in the quorum", controlPlane::leaveQuorum, controlPlane::abandonQuorum);
-            inside = new NodeInspection(node, partition -> null, Future::succeededFuture, faults -> {});
+            inside = new NodeInspection(node, partition -> null, Future::succeededFuture, faults -> {}, () -> true);
             if (config.isBroker()) {
                 startBroker(node, status, directories, held);
             } else {
@@ -253,20 +252,21 @@ public final class Broker {
             }
             readiness.setReady();
             if (Codecs.areInstalled()) {
-                node.vertx()
-                        .setTimer(
+                node.timers()
+                        .after(
                                 CODECS_AFTER_MS,
-                                id -> StartSteps.runAside(() -> Codecs.loadAll(settings.logDirectories())));
+                                () -> StartSteps.runAside(() -> Codecs.loadAll(settings.logDirectories())));
             }
             String otlpUrl = config.getString("highwater.metrics.otlp.url");
             if (otlpUrl != null) {
                 node.metrics().sendMetersTo(otlpUrl);
             }
             isNew = node.identity().newlyFormatted();
-            new StartupSummary(config, origin, node.identity(), ports).log(startNanos);
+            new StartupSummary(config, origin, node.identity(), ports).log(starting.elapsedMs(), node.clock());
             node.certificates()
-                    .everyDay(now ->
-                            SecurityWarnings.ofCertificates(now, Instant.now()).forEach(LOG::warn));
+                    .everyDay(now -> SecurityWarnings.ofCertificates(
+                                    now, node.clock().now())
+                            .forEach(LOG::warn));
         }
     }
 
@@ -283,7 +283,7 @@ public final class Broker {
 
     private void startOnlyController(NodeParts node) {
         var unused = node.controlPlane().listen(new DynamicConfigListener(node.live()));
-        ControllerDiskWatch diskWatch = new ControllerDiskWatch(config.metadataLogDir());
+        ControllerDiskWatch diskWatch = new ControllerDiskWatch(config.metadataLogDir(), node.clock());
         steps.done("the watch of the disk", diskWatch::close);
         node.metrics().disk().watchDisks(() -> List.of(diskWatch.disk()));
         readiness.conditions().add(() -> DiskWatch.conditions(List.of(diskWatch.disk())));
@@ -311,8 +311,9 @@ public final class Broker {
                 lifecycle.caughtUp());
         readiness.setNotReady(() -> "it is opening its logs: " + broker.loadProgress());
         waits.starting(() -> "the logs to open", broker.loaded().toCompletionStage());
-        TopicGate gate =
-                preparation != null && preparation.beforeListeners(starting(node, broker)) ? new TopicGate() : null;
+        TopicGate gate = preparation != null && preparation.beforeListeners(starting(node, broker))
+                ? new TopicGate(node.clock())
+                : null;
         BrokerListeners listeners = new BrokerListeners(
                 node, node.intercepted(broker.clientRouter(), gate, status.interceptor()), waits, status::onListeners);
         steps.done("the listeners", () -> listeners.closeAll(false), () -> listeners.closeAll(true));
@@ -331,7 +332,8 @@ public final class Broker {
                     broker.partitionsApplied().toCompletionStage());
             gate.open();
         }
-        inside = new NodeInspection(node, broker::partition, broker::partitionsApplied, broker::setDiskFaults);
+        inside = new NodeInspection(
+                node, broker::partition, broker::partitionsApplied, broker::setDiskFaults, broker::isIdle);
         readiness.addWait(
                 Cause.BROKER_FENCED,
                 "this broker's session with the controller",

@@ -21,7 +21,6 @@ import io.highwater.controlplane.ControlPlane;
 import io.highwater.controlplane.ImageListener;
 import io.highwater.coordination.group.GroupCoordination;
 import io.highwater.coordination.txn.TransactionCoordination;
-import io.highwater.scheduling.Clock;
 import io.highwater.scheduling.ThreadPool;
 import io.highwater.storage.dir.LogDirectory;
 import io.vertx.core.Future;
@@ -45,11 +44,12 @@ final class BrokerAssembly {
     private final RequestRouter router;
     private final UnconfirmedWrites unconfirmed;
     private final ImageDispatcher feed;
-    private final StopNotice stopNotice = new StopNotice(Clock.SYSTEM);
+    private final StopNotice stopNotice;
 
     /** Creates all parts, and adds to {@code steps} how to stop each of them. */
     BrokerAssembly(NodeParts node, StatusAssembly status, StartSteps steps, StopRequest stopRequest) {
         this.node = node;
+        this.stopNotice = new StopNotice(node.clock());
         BrokerConfig atStart = node.config();
         ControlPlane controlPlane = node.controlPlane();
         Coordinators coordinators = new Coordinators();
@@ -152,6 +152,10 @@ final class BrokerAssembly {
 
     HealthWatch healthWatch() {
         return replicas.healthWatch();
+    }
+
+    boolean isIdle() {
+        return replicas.disk().pending().isIdle();
     }
 
     void setDiskFaults(DiskFaults faults) {

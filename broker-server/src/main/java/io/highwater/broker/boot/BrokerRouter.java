@@ -38,12 +38,10 @@ import io.highwater.broker.replicas.UnconfirmedWrites;
 import io.highwater.broker.replicas.tier.TieredStorage;
 import io.highwater.controlplane.ControlPlane;
 import io.highwater.coordination.runtime.StateTopicSettings;
-import io.highwater.scheduling.Clock;
 import io.highwater.wire.api.ListenerRole;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
@@ -72,7 +70,7 @@ final class BrokerRouter {
         this.coordination = coordination;
         this.limits = limits;
         this.stateTopics = stateTopics;
-        this.unconfirmed = new UnconfirmedWrites(controlPlane::image, successors::send, Clock.SYSTEM, this::after);
+        this.unconfirmed = new UnconfirmedWrites(controlPlane::image, successors::send, node.clock(), this::after);
     }
 
     UnconfirmedWrites unconfirmed() {
@@ -128,8 +126,8 @@ final class BrokerRouter {
         new TransactionEndWait(coordination.transactions(), this::after).addTo(routes);
         new OffsetAnswerWatch(node.metrics().traffic().offsetAnswers(), replicas.partitions(), controlPlane::image)
                 .addTo(routes);
-        new CommitWatch(node.metrics().traffic().commits()).addTo(routes);
-        new TopicChangeWatch(node.metrics().traffic().topicChanges(), controlPlane::image, cluster.longWork())
+        new CommitWatch(node.metrics().traffic().commits(), node.clock()).addTo(routes);
+        new TopicChangeWatch(node.metrics().traffic().topicChanges(), controlPlane::image, cluster.longWork(), node.clock())
                 .addTo(routes);
         return routes.build(node.versions());
     }
@@ -199,7 +197,7 @@ final class BrokerRouter {
         FetchSessions sessions = new FetchSessions(
                 node.config().getInt("max.incremental.fetch.session.cache.slots"),
                 node.network().memory().pool(Pool.FETCH_SESSIONS),
-                Clock.SYSTEM::monotonicMs);
+                node.clock()::monotonicMs);
         node.metrics().add(new FetchSessionMetrics(sessions::size, sessions::partitions, sessions::evictions));
         return new FetchHandler(
                 new FetchServices(
@@ -225,10 +223,6 @@ final class BrokerRouter {
 
     /** Not on the disk workers: a wait must end even if they hang. */
     private void after(long delayMs, Runnable task) {
-        try {
-            node.vertx().setTimer(delayMs, timer -> task.run());
-        } catch (RejectedExecutionException stopped) {
-            // The connections of the waiting requests are closed.
-        }
+        node.timers().after(delayMs, task);
     }
 }

@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -100,12 +99,11 @@ final class ControlledShutdown {
         }
     }
 
-    private static void poll(BooleanSupplier isDone, CompletableFuture<Void> done) {
+    private void poll(BooleanSupplier isDone, CompletableFuture<Void> done) {
         if (done.isDone() || isDone.getAsBoolean()) {
             done.complete(null);
         } else {
-            CompletableFuture.delayedExecutor(POLL_MS, TimeUnit.MILLISECONDS, Runnable::run)
-                    .execute(() -> poll(isDone, done));
+            node.clock().after(POLL_MS, () -> poll(isDone, done));
         }
     }
 }

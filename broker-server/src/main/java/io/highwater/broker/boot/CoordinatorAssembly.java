@@ -142,8 +142,8 @@ final class CoordinatorAssembly {
     StateTopics newStateTopics() {
         int timeoutMs = node.config().getInt("request.timeout.ms");
         return new StateTopics(
-                new StateTopicCreation(groups::stateTopic, node.controlPlane()::ask, timeoutMs),
-                new StateTopicCreation(transactions::stateTopic, node.controlPlane()::ask, timeoutMs),
+                new StateTopicCreation(groups::stateTopic, node.controlPlane()::ask, timeoutMs, node.clock()),
+                new StateTopicCreation(transactions::stateTopic, node.controlPlane()::ask, timeoutMs, node.clock()),
                 shares.stateTopic());
     }
 
@@ -173,7 +173,10 @@ final class CoordinatorAssembly {
 
     private void sweepOrphans(CoordinatorSurvey survey, StartSteps steps) {
         OrphanSweeper sweeper = new OrphanSweeper(
-                partitions::hosted, () -> replicas.health().mayBeReplaced(Clock.SYSTEM.monotonicMs()), survey, markers);
+                partitions::hosted,
+                () -> replicas.health().mayBeReplaced(node.clock().monotonicMs()),
+                survey,
+                markers);
         int everyMs = node.config().getInt("transaction.abort.timed.out.transaction.cleanup.interval.ms");
         Runnable end = replicas.disk()
                 .every(everyMs, everyMs, "look for transactions that no coordinator knows", sweeper::look);

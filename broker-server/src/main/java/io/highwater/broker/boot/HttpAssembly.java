@@ -77,7 +77,7 @@ final class HttpAssembly {
     static HttpRights rights(NodeParts node, HttpLogins logins) {
         ControlPlane controlPlane = node.controlPlane();
         HttpRights rights = new HttpRights(
-                node.vertx(),
+                node.timers(),
                 logins,
                 controlPlane.authorizer(),
                 () -> controlPlane.image().offset() >= 0,

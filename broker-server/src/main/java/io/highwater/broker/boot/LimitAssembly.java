@@ -15,7 +15,6 @@ import io.highwater.broker.replicas.Partitions;
 import io.highwater.controlplane.LogDirectoryIdentity;
 import io.highwater.coordination.runtime.Coordinator;
 import io.highwater.coordination.runtime.StateRoom;
-import io.highwater.scheduling.Clock;
 import io.highwater.scheduling.Repeater;
 import io.vertx.core.Future;
 import java.util.List;
@@ -37,7 +36,7 @@ final class LimitAssembly {
     private final MemoryPool pool;
     private final MemoryPool.Holding inBudget;
     private final Partitions partitions;
-    private final Repeater thread = new Repeater("highwater-limits", this::tick, () -> {});
+    private final Repeater thread;
     private final List<Coordinator<?>> included = new CopyOnWriteArrayList<>();
     private @Nullable Set<Uuid> cordoned;
 
@@ -46,7 +45,8 @@ final class LimitAssembly {
         this.node = node;
         pool = node.network().memory().pool(Pool.STATE);
         inBudget = pool.open(this);
-        limit = new StateLimit(node.config().nodeId(), Clock.SYSTEM::monotonicMs);
+        thread = new Repeater("highwater-limits", this::tick, () -> {}, node.clock());
+        limit = new StateLimit(node.config().nodeId(), node.clock()::monotonicMs);
         limit.update(StateCounts.NONE, maxBytes(), false);
         boolean sharesHeapWithTest = node.host().sharesJvm();
         watch = new LimitWatch(limit, census, sharesHeapWithTest ? nowMs -> false : HeapWatch.ofProcess()::isFull);
@@ -82,14 +82,14 @@ final class LimitAssembly {
 
     private long tick() {
         try {
-            long nextMs = watch.onTick(Clock.SYSTEM.monotonicMs(), maxBytes());
+            long nextMs = watch.onTick(node.clock().monotonicMs(), maxBytes());
             pool.setMaxBytes(maxBytes());
             inBudget.resize(limit.usedBytes());
             partitions.openSegments().limitSmallSegments(limit.maxSmallSegments());
             if (limit.isFull(StateKind.PRODUCERS)) {
                 partitions.hosted().forEach(each -> each.producers().forgetThoseWithoutRecords());
             }
-            if (watch.takeRelief(Clock.SYSTEM.monotonicMs())) {
+            if (watch.takeRelief(node.clock().monotonicMs())) {
                 included.forEach(Coordinator::forgetExpired);
                 partitions.hosted().forEach(each -> each.maintenance().expireProducers());
             }

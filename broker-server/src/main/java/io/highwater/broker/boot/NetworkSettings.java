@@ -39,8 +39,8 @@ final class NetworkSettings {
 
     private NetworkSettings() {}
 
-    static NetworkContext context(BrokerConfig config, Metrics metrics, Authorizer authorizer) {
-        MemoryBudget memory = MemoryBudget.ofProcess();
+    static NetworkContext context(BrokerConfig config, Metrics metrics, Authorizer authorizer, Clock clock) {
+        MemoryBudget memory = MemoryBudget.ofProcess(clock);
         long frameBytes = config.getLong("queued.max.request.bytes");
         if (frameBytes > 0) {
             memory.pool(Pool.FRAMES).setMaxBytes(frameBytes);
@@ -59,15 +59,15 @@ final class NetworkSettings {
                 connectionLimits(config, memory),
                 new ClientRates(quotaWindows(config)),
                 metrics.network(),
-                new ClientRefusals(Clock.SYSTEM),
+                new ClientRefusals(clock),
                 authorizer,
-                Clock.SYSTEM);
+                clock);
     }
 
     private static ConnectionLimits connectionLimits(BrokerConfig config, MemoryBudget memory) {
         OpenSegmentLimit segments = ProcessLimits.of(config);
         int capacity = ConnectionCapacity.of(segments.maxFiles(), segments.ownFiles());
-        return new ConnectionLimits(limits(config), capacity, memory.pool(Pool.CONNECTIONS), Clock.SYSTEM);
+        return new ConnectionLimits(limits(config), capacity, memory.pool(Pool.CONNECTIONS), memory.clock());
     }
 
     /** Applies changes of the connection limits. After an invalid change, the old limits remain. */

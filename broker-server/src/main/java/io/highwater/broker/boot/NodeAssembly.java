@@ -29,7 +29,6 @@ import io.highwater.controlplane.NodeSettings;
 import io.highwater.controlplane.SupportedFeatures;
 import io.highwater.controlplane.boot.KRaftControlPlane;
 import io.highwater.controlplane.monitoring.TelemetryExporters;
-import io.highwater.scheduling.Clock;
 import io.highwater.scheduling.FatalErrors;
 import io.highwater.wire.api.ListenerRole;
 import io.vertx.core.Future;
@@ -92,15 +91,15 @@ final class NodeAssembly {
         steps.done("the control plane", controlPlane::close);
         metrics.add(new ControlPlaneMetrics(controlPlane::measurements));
         metrics.add(new ClusterMetrics(config.nodeId(), controlPlane::image, controlPlane::isActiveController));
-        NetworkContext network = NetworkSettings.context(config, metrics, controlPlane.authorizer());
+        NetworkContext network = NetworkSettings.context(config, metrics, controlPlane.authorizer(), host.clock());
         MemoryPool metadata = network.memory().pool(Pool.METADATA);
         controlPlane.limitBy(new MetadataMemory(metadata.maxBytes(), metadata.open(metadata)::resize));
         steps.done("long work", network.longWork()::close);
-        Certificates certificates = new Certificates(config);
+        Certificates certificates = new Certificates(config, host.clock());
         steps.done("updates of certificates", certificates::close);
         metrics.add(new CertificateMetrics(certificates::inUse, certificates::refused));
         ControllerCertificates.follow(config, certificates, controlPlane);
-        LiveConfig live = new LiveConfig(config);
+        LiveConfig live = new LiveConfig(config, host.clock());
         NetworkSettings.follow(live, network);
         certificates.follow(live);
         controlPlane.reconfigurablePlugins().forEach(plugin -> PluginSettings.follow(live, plugin));
@@ -145,7 +144,7 @@ final class NodeAssembly {
     }
 
     private ControllerWatch watchBrokers(NodeParts node) {
-        ControllerWatch watch = new ControllerWatch(node.vertx(), node.controlPlane(), config, Clock.SYSTEM);
+        ControllerWatch watch = new ControllerWatch(node.vertx(), node.controlPlane(), config, node.clock());
         steps.done("the watch of the brokers", watch::close);
         readiness.conditions().add(watch::conditions);
         return watch;

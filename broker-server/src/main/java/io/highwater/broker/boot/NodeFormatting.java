@@ -32,7 +32,7 @@ public final class NodeFormatting {
                 OfflineDirectories.of(Node.settings(config), true).usable();
         try {
             if (!NodeFormat.isFormatted(settings)) {
-                StatusAssembly.consolePlugin().ifPresent(console -> console.check(config));
+                StatusAssembly.consolePlugin().ifPresent(console -> console.check(config, NodeHost.PLAIN.clock()));
                 DirectoryRights.require(settings.allDirectories());
                 var unused = NodeFormat.formatForStart(
                         settings, config.getString(Broker.CLUSTER_ID), voters, otherControllers(config));
@@ -49,9 +49,9 @@ public final class NodeFormatting {
 
     /** Opens only the controller's listeners for a moment, and writes nothing. See {@link QuorumCallers}. */
     private static Optional<String> listenForCallers(BrokerConfig config) {
-        QuorumCallers callers = new QuorumCallers();
+        QuorumCallers callers = new QuorumCallers(NodeHost.PLAIN.clock());
         StopRequest stopRequest = new StopRequest();
-        Waits waits = Broker.waits(config, stopRequest);
+        Waits waits = Broker.waits(config, stopRequest, NodeHost.PLAIN.clock());
         StartSteps steps = new StartSteps(stopRequest, waits);
         NodeAssembly parts =
                 new NodeAssembly(config, NodeHost.passing(callers), stopRequest, waits, steps, new Readiness());

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -24,12 +25,15 @@ public final class NodeInspection {
     private final Function<TopicPartition, @Nullable Partition> partitions;
     private final Supplier<Future<Void>> partitionsApplied;
     private final Consumer<DiskFaults> diskFaults;
+    private final BooleanSupplier isIdle;
 
     NodeInspection(
             NodeParts node,
             Function<TopicPartition, @Nullable Partition> partitions,
             Supplier<Future<Void>> partitionsApplied,
-            Consumer<DiskFaults> diskFaults) {
+            Consumer<DiskFaults> diskFaults,
+            BooleanSupplier isIdle) {
+        this.isIdle = isIdle;
         this.diskFaults = diskFaults;
         this.node = node;
         this.partitions = partitions;
@@ -76,6 +80,14 @@ public final class NodeInspection {
     /** Completes when this node has opened and deleted partitions as all metadata demand that it has seen so far. */
     public CompletionStage<Void> partitionsApplied() {
         return partitionsApplied.get().toCompletionStage();
+    }
+
+    /**
+     * Whether no repair, check of a suspected segment, sync, or other disk work for a log or a request waits or runs. Work
+     * that a timer will begin, such as a compaction or the next attempt at a repair, does not count.
+     */
+    public boolean isIdle() {
+        return isIdle.getAsBoolean();
     }
 
     /** From now on its log directories have these. */

@@ -9,6 +9,7 @@ import io.highwater.broker.config.LiveConfig;
 import io.highwater.broker.metrics.Metrics;
 import io.highwater.broker.net.NetworkContext;
 import io.highwater.broker.security.Certificates;
+import io.highwater.broker.time.LoopTimers;
 import io.highwater.controlplane.ControlPlane;
 import io.highwater.controlplane.NodeIdentity;
 import io.highwater.controlplane.access.PluginThreads;
@@ -38,6 +39,10 @@ record NodeParts(
 
     Clock clock() {
         return host.clock();
+    }
+
+    LoopTimers timers() {
+        return new LoopTimers(vertx, clock());
     }
 
     /** For the handlers of settings on one kind of listener. */

@@ -10,7 +10,6 @@ import io.highwater.broker.config.LiveConfig;
 import io.highwater.broker.peer.PeerRequests;
 import io.highwater.controlplane.ControlPlane;
 import io.highwater.coordination.txn.TransactionCoordination;
-import io.highwater.scheduling.Clock;
 
 /** Creates a broker's balancer and its backups. */
 final class OperationsAssembly {
@@ -31,7 +30,7 @@ final class OperationsAssembly {
         PeerRequests pings = replicas.peerRequests("can-stop-" + DescribeLogDirsHandler.DISK_WATCH);
         steps.done("questions whether brokers are well", pings::close);
         balancer = new Balancer(
-                controlPlane, config, replicas.moves(), sizes, pings, replicas.health()::flaps, Clock.SYSTEM);
+                controlPlane, config, replicas.moves(), sizes, pings, replicas.health()::flaps, node.clock());
         steps.done("the balancer", balancer::close);
         balanceApi = balancer.api();
         steps.done("commands for the balancer", balanceApi::close);

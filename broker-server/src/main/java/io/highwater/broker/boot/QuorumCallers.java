@@ -2,12 +2,12 @@ package io.highwater.broker.boot;
 
 import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.api.RequestInterceptor;
+import io.highwater.scheduling.Clock;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -24,12 +24,17 @@ final class QuorumCallers implements RequestInterceptor {
 
     private final CompletableFuture<Optional<String>> caller = new CompletableFuture<>();
     private final CompletableFuture<Long> firstResponseAtNanos = new CompletableFuture<>();
+    private final Clock clock;
+
+    QuorumCallers(Clock clock) {
+        this.clock = clock;
+    }
 
     @Override
     public Future<@Nullable ApiMessage> intercept(
             ApiRequest request, Executor loop, Supplier<Future<@Nullable ApiMessage>> onward) {
         if (request.api() == ApiKeys.API_VERSIONS) {
-            return onward.get().onComplete(done -> firstResponseAtNanos.complete(System.nanoTime()));
+            return onward.get().onComplete(done -> firstResponseAtNanos.complete(clock.nanos()));
         }
         if (request.api() == ApiKeys.BEGIN_QUORUM_EPOCH
                 || request.api() == ApiKeys.VOTE
@@ -44,14 +49,12 @@ final class QuorumCallers implements RequestInterceptor {
      * has just started on a busy machine may need longer for it than its caller waits.
      */
     Optional<String> await() {
-        long startNanos = System.nanoTime();
+        long startNanos = clock.nanos();
         return listenFrom(startNanos).or(() -> listenFrom(firstResponseAtNanos.getNow(startNanos)));
     }
 
     private Optional<String> listenFrom(long startNanos) {
-        long leftNanos = TimeUnit.MILLISECONDS.toNanos(LISTEN_MS) - (System.nanoTime() - startNanos);
-        return caller.copy()
-                .completeOnTimeout(Optional.empty(), Math.max(0, leftNanos), TimeUnit.NANOSECONDS)
+        return clock.completeOnTimeout(caller.copy(), Optional.empty(), LISTEN_MS - clock.msSince(startNanos))
                 .join();
     }
 

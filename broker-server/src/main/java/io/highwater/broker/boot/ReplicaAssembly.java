@@ -36,7 +36,6 @@ import io.highwater.broker.replicas.recovery.RecoveryServices;
 import io.highwater.broker.replicas.recovery.RepairEvents;
 import io.highwater.broker.replicas.recovery.Scrubber;
 import io.highwater.controlplane.ControlPlane;
-import io.highwater.scheduling.Clock;
 import io.highwater.scheduling.DeadlineWheel;
 import io.highwater.storage.segment.EvictionWatch;
 import io.highwater.storage.segment.FileLoan;
@@ -83,7 +82,7 @@ final class ReplicaAssembly {
         disk = new DiskWorkers(atStart.getInt("background.threads"), HeapBound.DELETED_FILES.bytes(), node.clock());
         steps.done("disk workers", disk::close);
         config.onChange(now -> disk.resize(now.getInt("background.threads")));
-        deadlines = new DeadlineWheel();
+        deadlines = new DeadlineWheel(node.clock());
         steps.done("deadlines", deadlines::close);
 
         peers = new PeerConnector(
@@ -91,7 +90,8 @@ final class ReplicaAssembly {
                 config,
                 node.certificates(),
                 controlPlane::image,
-                node.host().peerAddresses());
+                node.host().peerAddresses(),
+                node.clock());
         steps.done("calls to other brokers", peers::close);
         ReplicaFetchers fetchers = createFetchers(steps);
         node.metrics().add(new QuotaMetrics(node.network().clientRates()::used));
@@ -102,14 +102,14 @@ final class ReplicaAssembly {
         PartitionEvents events = node.host().events(eventLog);
         remote = TieringAssembly.create(node, this::partitions, this::peerRequests, status, steps);
         RecoveryServices recovery = recoveryServices(events, coordinators, steps);
-        health = new OwnHealth(controlPlane, peers.refusedLogins()::brokers);
+        health = new OwnHealth(controlPlane, peers.refusedLogins()::brokers, node.clock());
         leaders = new ServingLeaders(atStart.nodeId(), this::partitions);
         partitions = new Partitions(
                 config,
                 controlPlane::image,
                 new PartitionServices(
                         atStart.nodeId(),
-                        Clock.SYSTEM,
+                        node.clock(),
                         deadlines,
                         disk,
                         new BatchValidator(),
@@ -130,7 +130,7 @@ final class ReplicaAssembly {
                     partitions.openSegments(),
                     terms,
                     task -> disk.run(task::run).toCompletionStage(),
-                    Clock.SYSTEM::monotonicMs));
+                    node.clock()::monotonicMs));
         }
         measurePartitions();
         steps.done("partitions", () -> closePartitions(stopRequest), partitions::abandon);
@@ -198,7 +198,7 @@ final class ReplicaAssembly {
                 moves,
                 atStart.getInt("replication.quota.window.num"),
                 TimeUnit.SECONDS.toMillis(atStart.getInt("replication.quota.window.size.seconds")),
-                Clock.SYSTEM);
+                node.clock());
     }
 
     private ReplicaFetchers createFetchers(StartSteps steps) {
@@ -211,7 +211,7 @@ final class ReplicaAssembly {
                 throttle("follower", () -> config.current().getLong("follower.replication.throttled.rate")),
                 peers,
                 node.network().memory().pool(Pool.REPLICATION),
-                Clock.SYSTEM);
+                node.clock());
         steps.done("fetchers", fetchers::close);
         node.metrics().add(new FetcherMetrics(fetchers::sample));
         return fetchers;
@@ -221,7 +221,8 @@ final class ReplicaAssembly {
         Scrubber scrubber = new Scrubber(
                 () -> config.current().getLong("highwater.scrub.interval.ms"),
                 () -> config.current().getLong("highwater.scrub.bytes.per.second"),
-                Clock.SYSTEM);
+                node.clock());
+        scrubber.countChecksIn(disk.pending());
         scrubber.checkEveryReadWhile(node.host()::checksEveryRead);
         scrubber.addListener(new DamageEventLog(status.journal()));
         return scrubber;
@@ -241,8 +242,8 @@ final class ReplicaAssembly {
         ControlPlane controlPlane = node.controlPlane();
         return new RecoveryServices(
                 new NetworkPeerLogs(logEnds, reads, new ImageMembership(controlPlane::image)),
-                repairs,
-                verifications,
+                disk.pending().counting(repairs),
+                disk.pending().counting(verifications),
                 counted,
                 coordinators::onRepaired,
                 () -> controlPlane.lifecycle().brokerEpoch());
@@ -282,7 +283,7 @@ final class ReplicaAssembly {
                 status::warn);
         status.conditions().add(() -> DiskWatch.conditions(partitions.disks()));
         status.conditions().add(partitions::conditions);
-        EvictionWatch evictions = new EvictionWatch(partitions.openSegments()::evictions, Clock.SYSTEM::monotonicMs);
+        EvictionWatch evictions = new EvictionWatch(partitions.openSegments()::evictions, node.clock()::monotonicMs);
         status.conditions().add(() -> evictions.isEvicting() ? List.of(Condition.SEGMENTS_EVICTED) : List.of());
         status.conditions().add(health::conditions);
         status.conditions().add(peers.refusedLogins()::conditions);

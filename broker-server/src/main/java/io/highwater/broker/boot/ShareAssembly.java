@@ -31,7 +31,6 @@ import io.highwater.coordination.runtime.StateTopic;
 import io.highwater.coordination.runtime.StateTopicSettings;
 import io.highwater.coordination.share.ShareCoordination;
 import io.highwater.coordination.share.ShareStates;
-import io.highwater.scheduling.Clock;
 import io.highwater.scheduling.Deadlines;
 import java.util.Map;
 import java.util.function.Function;
@@ -70,7 +69,7 @@ final class ShareAssembly {
                 log);
         steps.done("the share coordinator", coordinator::close);
         stateTopic = new StateTopicCreation(
-                coordinator::stateTopic, node.controlPlane()::ask, atStart.getInt("request.timeout.ms"));
+                coordinator::stateTopic, node.controlPlane()::ask, atStart.getInt("request.timeout.ms"), node.clock());
         ShareStates states = new ShareStateClient(
                 nodeId, image, coordinator, connections, stateTopic::create, deadlines, node.clock());
         LeaderOffsets offsets = new LeaderOffsets(nodeId, image, partitions, connections);
@@ -95,7 +94,7 @@ final class ShareAssembly {
                 deadLetters,
                 disk,
                 deadlines,
-                Clock.SYSTEM,
+                node.clock(),
                 metrics,
                 new RefusedStates(),
                 memory.pool(Pool.SHARE_DELIVERIES),

@@ -1,5 +1,6 @@
 package io.highwater.broker.boot;
 
+import io.highwater.scheduling.Stopwatch;
 import io.highwater.scheduling.Threads;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -30,7 +31,7 @@ final class StartSteps {
     static final long MAX_BROKEN_STEP_MS = 2_000;
 
     private final Deque<Step> done = new ArrayDeque<>();
-    private final long startNanos = System.nanoTime();
+    private final Stopwatch starting = new Stopwatch();
     private final StopRequest stopRequest;
     private final Waits waits;
     private volatile String stopping = "the node";
@@ -76,7 +77,7 @@ final class StartSteps {
 
     private void add(Step step) {
         done.push(step);
-        LOG.debug("started {}, {} ms after the begin of the start", step.name, millisSince(startNanos));
+        LOG.debug("started {}, {} ms after the begin of the start", step.name, starting.elapsedMs());
     }
 
     /** Undoes all steps, the last one first. Failures are logged. Blocks. Idempotent. */
@@ -117,27 +118,24 @@ final class StartSteps {
     }
 
     private void undo(List<Step> steps, Level level, Function<Step, Undo> way) {
-        long beginNanos = System.nanoTime();
+        Stopwatch all = new Stopwatch();
         List<String> slow = new ArrayList<>();
         for (Step step : steps) {
             stopping = step.name;
-            long startNanos = System.nanoTime();
+            Stopwatch one = new Stopwatch();
             try {
                 undo(step, way);
-                long tookMs = millisSince(startNanos);
+                long tookMs = one.elapsedMs();
                 LOG.debug("stopped {} ({} ms)", step.name, tookMs);
                 if (tookMs >= SLOW_MS) {
                     slow.add(step.name + " " + tookMs + " ms");
                 }
             } catch (Exception e) {
-                LOG.warn("could not stop {} cleanly ({} ms)", step.name, millisSince(startNanos), e);
+                LOG.warn("could not stop {} cleanly ({} ms)", step.name, starting.elapsedMs(), e);
             }
         }
         LOG.atLevel(level)
-                .log(
-                        "stopped after {} ms{}",
-                        millisSince(beginNanos),
-                        slow.isEmpty() ? "" : ": " + String.join(", ", slow));
+                .log("stopped after {} ms{}", all.elapsedMs(), slow.isEmpty() ? "" : ": " + String.join(", ", slow));
     }
 
     /** After a breakdown, even one during this step, nothing more is written and no step is awaited for long. */
@@ -162,9 +160,5 @@ final class StartSteps {
     /** Runs work on a thread of its own, which does not keep the JVM alive. */
     static void runAside(Runnable work) {
         Threads.start("highwater-stop", work);
-    }
-
-    private static long millisSince(long nanos) {
-        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - nanos);
     }
 }

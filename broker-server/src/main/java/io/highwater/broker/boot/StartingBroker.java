@@ -52,7 +52,7 @@ public final class StartingBroker {
     /** The same for a condition, which an event loop asks. */
     public void await(Supplier<String> what, BooleanSupplier condition) throws IOException {
         CompletableFuture<@Nullable Void> holds = new CompletableFuture<>();
-        long timer = node.vertx().setPeriodic(0, LOOK_EVERY_MS, id -> {
+        Runnable endLooks = node.timers().every(0, LOOK_EVERY_MS, () -> {
             if (condition.getAsBoolean()) {
                 holds.complete(null);
             }
@@ -60,7 +60,7 @@ public final class StartingBroker {
         try {
             await(what, holds);
         } finally {
-            node.vertx().cancelTimer(timer);
+            endLooks.run();
         }
     }
 }

@@ -7,15 +7,14 @@ import io.highwater.broker.net.ReachedAddress;
 import io.highwater.controlplane.Hosts;
 import io.highwater.controlplane.LogDirectoryIdentity;
 import io.highwater.controlplane.NodeIdentity;
+import io.highwater.scheduling.Clock;
 import io.highwater.storage.dir.DiskSpace;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,10 +31,9 @@ record StartupSummary(BrokerConfig config, String origin, NodeIdentity identity,
     private static final long MEBIBYTE = 1L << 20;
 
     /** Logs it, with the time since {@code startNanos}. */
-    void log(long startNanos) {
-        long tookMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+    void log(long tookMs, Clock clock) {
         config.warnings().forEach(LOG::warn);
-        SecurityWarnings.of(config, Instant.now()).forEach(LOG::warn);
+        SecurityWarnings.of(config, clock.now()).forEach(LOG::warn);
         LOG.info(String.join("\n", lines(tookMs)));
         LOG.info("Kafka Server started: scripts and test containers wait for these words");
         if (config.fromFile().containsKey("zookeeper.connect")) {
@@ -90,7 +88,7 @@ record StartupSummary(BrokerConfig config, String origin, NodeIdentity identity,
     }
 
     private static String sinceProcessStart() {
-        return System.currentTimeMillis() - ManagementFactory.getRuntimeMXBean().getStartTime() + " ms";
+        return ManagementFactory.getRuntimeMXBean().getUptime() + " ms";
     }
 
     private static String freeSpace(Path directory) {

@@ -50,11 +50,9 @@ import io.highwater.controlplane.ControlPlane;
 import io.highwater.controlplane.ImageListener;
 import io.highwater.coordination.group.GroupCoordination;
 import io.highwater.coordination.txn.TransactionCoordination;
-import io.highwater.scheduling.Clock;
 import io.netty.channel.EventLoopGroup;
 import io.vertx.core.Context;
 import io.vertx.core.internal.VertxInternal;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -69,10 +67,10 @@ final class StatusAssembly {
     private static final long READERS_PERIOD_MS = 15_000;
 
     private final NodeParts node;
-    private final Journal journal = new Journal(Clock.SYSTEM::wallMs);
-    private final IsrHistory isrHistory = new IsrHistory(Clock.SYSTEM::wallMs);
+    private final Journal journal;
+    private final IsrHistory isrHistory;
     private final Conditions conditions;
-    private final ConditionLog conditionLog = new ConditionLog(journal);
+    private final ConditionLog conditionLog;
     private final BrokerStatus status;
     private final HttpSecurity security;
     private final @Nullable HttpRights rights;
@@ -83,19 +81,23 @@ final class StatusAssembly {
     private final LintWatch lint;
     private final Console console;
     private final @Nullable HttpLogins logins;
-    private final CommitMarks marks = new CommitMarks(Clock.SYSTEM::monotonicMs);
+    private final CommitMarks marks;
     private volatile Supplier<Collection<Partition>> hosted = List::of;
 
     /** Creates all parts, and adds to {@code steps} how to stop each of them. */
     StatusAssembly(NodeParts node, StartSteps steps, Readiness readiness) {
         this.node = node;
+        journal = new Journal(node.clock()::wallMs);
+        isrHistory = new IsrHistory(node.clock()::wallMs);
+        conditionLog = new ConditionLog(journal);
+        marks = new CommitMarks(node.clock()::monotonicMs);
         conditions = readiness.conditions();
         BrokerConfig config = node.config();
 
         ControlPlane controlPlane = node.controlPlane();
-        status = new BrokerStatus(config.nodeId(), node.identity().clusterId(), journal, isrHistory);
+        status = new BrokerStatus(config.nodeId(), node.identity().clusterId(), journal, isrHistory, node.clock());
         status.showConditions(conditions::current);
-        thread = new AnswerThread();
+        thread = new AnswerThread(node.clock());
         steps.done("the answer thread", thread::close);
         steps.done("the log of conditions", conditionLog::close);
         // That a node waits while it starts or stops is no news.
@@ -107,7 +109,7 @@ final class StatusAssembly {
         conditions.add(node.network().connections()::reached);
         conditions.add(node.network().memory()::shortages);
         conditions.add(() -> node.certificates().inUse().stream()
-                .flatMap(each -> each.conditionAt(Instant.now()).stream())
+                .flatMap(each -> each.conditionAt(node.clock().now()).stream())
                 .toList());
         conditions.add(() -> node.certificates().refused().stream()
                 .map(RefusedRenewal::condition)
@@ -123,7 +125,7 @@ final class StatusAssembly {
         steps.done("requests to other brokers", peers::close);
         onNewCertificates(peers::renewCertificates);
         settings = new TopicSettings(name -> node.live().current().value(name));
-        lint = new LintWatch(status, controlPlane::image, settings, Clock.SYSTEM::wallMs);
+        lint = new LintWatch(status, controlPlane::image, settings, node.clock()::wallMs);
         node.metrics().add(lint);
         console = console(new ConsoleContext(
                 config,
@@ -242,7 +244,7 @@ final class StatusAssembly {
     /** The source of the group metrics. */
     GroupMetrics.View groupWatch(GroupCoordination groups, Partitions partitions) {
         return new GroupLagSource(
-                node.config().nodeId(), groups, partitions, node.controlPlane()::image, peers, Clock.SYSTEM);
+                node.config().nodeId(), groups, partitions, node.controlPlane()::image, peers, node.clock());
     }
 
     /** Adds the parts that only brokers have. */
@@ -264,7 +266,7 @@ final class StatusAssembly {
                 groups,
                 transactions,
                 node.metrics().traffic(),
-                new UnfinishedRecords(shares::views, Clock.SYSTEM::monotonicMs),
+                new UnfinishedRecords(shares::views, node.clock()::monotonicMs),
                 marks,
                 node.controlPlane()::image,
                 new NodeFactSource(
@@ -290,7 +292,7 @@ final class StatusAssembly {
     }
 
     private void sampleLater(HistorySampler sampler) {
-        thread.after(HistorySampler.delayMs(Clock.SYSTEM.wallMs()), () -> {
+        thread.after(HistorySampler.delayMs(node.clock().wallMs()), () -> {
             sampleLater(sampler);
             sampler.sample(node.controlPlane()::image, node.controlPlane().activeController());
         });

@@ -1,11 +1,11 @@
 package io.highwater.broker.boot;
 
+import io.highwater.scheduling.Clock;
 import io.highwater.scheduling.Threads;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -53,7 +53,7 @@ public final class StopRequest {
         }
         fault = cause == null ? sentence : sentence + ": " + cause;
         // This thread may hold locks, so another one logs and stops. The timeout is for a log that blocks.
-        var unused = breakdown.completeOnTimeout(null, LOG_WAIT_MS, TimeUnit.MILLISECONDS);
+        var unused = Clock.SYSTEM.completeOnTimeout(breakdown, null, LOG_WAIT_MS);
         asked.countDown();
         Thread thread = Threads.create("highwater-breakdown", () -> {
             LOG.error("fatal: {}; the node stops at once, and recovers its logs at the next start", sentence, cause);

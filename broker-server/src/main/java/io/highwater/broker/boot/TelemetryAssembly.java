@@ -3,7 +3,6 @@ package io.highwater.broker.boot;
 import io.highwater.broker.api.telemetry.store.TelemetryService;
 import io.highwater.broker.limits.memory.HeapBound;
 import io.highwater.broker.metrics.TelemetryMetrics;
-import io.highwater.scheduling.Clock;
 import io.highwater.scheduling.Deadlines;
 
 /** Connects client telemetry with the settings, plugins and metrics of a broker. */
@@ -22,7 +21,7 @@ final class TelemetryAssembly {
                         ? maxSeries
                         : (int) Math.min(Integer.MAX_VALUE, HeapBound.TELEMETRY.bytes() / SERIES_BYTES),
                 node.exporters()::current,
-                Clock.SYSTEM,
+                node.clock(),
                 (delayMs, task) -> deadlines.set(deadlineOf(task), delayMs));
         steps.done("client telemetry", telemetry::close);
         node.metrics().addTelemetry(new TelemetryMetrics(telemetry::sample, telemetry::series));

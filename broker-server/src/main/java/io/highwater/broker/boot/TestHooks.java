@@ -4,7 +4,6 @@ import io.highwater.broker.api.RequestInterceptor;
 import io.highwater.broker.partition.PartitionEvents;
 import io.highwater.controlplane.PeerAddresses;
 import io.highwater.controlplane.access.Authorizer;
-import io.highwater.scheduling.Clock;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +17,6 @@ import org.jspecify.annotations.Nullable;
  * @param events wraps the receiver of partition events
  * @param producerIdOffset added to each producer id that the node assigns
  * @param checksEveryRead whether fetches check also new records for damage, and at any rate
- * @param clock the time of the node and of its timers, except for those of Kafka's libraries
  */
 public record TestHooks(
         @Nullable RequestInterceptor requests,
@@ -26,8 +24,7 @@ public record TestHooks(
         Authorizer authorizer,
         UnaryOperator<PartitionEvents> events,
         long producerIdOffset,
-        BooleanSupplier checksEveryRead,
-        Clock clock) {
+        BooleanSupplier checksEveryRead) {
     /** Changes nothing. */
     public static final TestHooks NONE =
             new TestHooks(null, PeerAddresses.NONE, Authorizer.ALLOWS_EVERYTHING, UnaryOperator.identity(), 0);
@@ -39,6 +36,6 @@ public record TestHooks(
             Authorizer authorizer,
             UnaryOperator<PartitionEvents> events,
             long producerIdOffset) {
-        this(requests, peerAddresses, authorizer, events, producerIdOffset, () -> false, Clock.SYSTEM);
+        this(requests, peerAddresses, authorizer, events, producerIdOffset, () -> false);
     }
 }

@@ -37,9 +37,12 @@ final class TieringAssembly {
                 node.clock());
         steps.done("tiered storage", storage::stop);
         MemoryPool.Holding cached = cache.open(storage);
-        long timer = node.vertx()
-                .setPeriodic(REPORT_MS, id -> cached.resize(storage.tiering().cachedBytes()));
-        steps.done("the count of the tiered cache", () -> node.vertx().cancelTimer(timer));
+        Runnable endCounts = node.timers()
+                .every(
+                        REPORT_MS,
+                        REPORT_MS,
+                        () -> cached.resize(storage.tiering().cachedBytes()));
+        steps.done("the count of the tiered cache", endCounts::run);
         node.metrics().add(new TieringMetrics(storage.tiering()));
         status.brokerStatus().showRemoteParts(storage::stateOf);
         return storage;

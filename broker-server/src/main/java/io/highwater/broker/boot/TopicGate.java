@@ -3,13 +3,13 @@ package io.highwater.broker.boot;
 import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.api.RequestInterceptor;
 import io.highwater.broker.api.UnanswerableException;
+import io.highwater.scheduling.Clock;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -29,6 +29,11 @@ final class TopicGate implements RequestInterceptor {
             ApiKeys.STREAMS_GROUP_HEARTBEAT);
 
     private final CompletableFuture<Boolean> opened = new CompletableFuture<>();
+    private final Clock clock;
+
+    TopicGate(Clock clock) {
+        this.clock = clock;
+    }
 
     void open() {
         opened.complete(true);
@@ -41,8 +46,7 @@ final class TopicGate implements RequestInterceptor {
             return onward.get();
         }
         Promise<Void> turn = Promise.promise();
-        var timeout = new CompletableFuture<Boolean>().completeOnTimeout(false, MAX_HOLD_MS, TimeUnit.MILLISECONDS);
-        var unused = CompletableFuture.anyOf(opened, timeout).thenRunAsync(turn::complete, loop);
+        var unused = clock.completeOnTimeout(opened.copy(), false, MAX_HOLD_MS).thenRunAsync(turn::complete, loop);
         return turn.future()
                 .compose(nothing -> opened.isDone()
                         ? onward.get()

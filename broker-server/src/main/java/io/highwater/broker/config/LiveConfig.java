@@ -1,5 +1,6 @@
 package io.highwater.broker.config;
 
+import io.highwater.scheduling.Clock;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -30,6 +31,7 @@ public final class LiveConfig {
     private final List<Consumer<BrokerConfig>> followers = new CopyOnWriteArrayList<>();
     private final List<Check> checks = new CopyOnWriteArrayList<>();
     private final BrokerConfig atStart;
+    private final Clock clock;
     private volatile State state;
     private volatile State inForce;
 
@@ -72,7 +74,8 @@ public final class LiveConfig {
     }
 
     /** Starts with the settings from the file. */
-    public LiveConfig(BrokerConfig atStart) {
+    public LiveConfig(BrokerConfig atStart, Clock clock) {
+        this.clock = clock;
         this.atStart = atStart;
         this.state = new State(atStart, Map.of(), Map.of());
         this.inForce = state;
@@ -101,8 +104,8 @@ public final class LiveConfig {
 
     private synchronized void awaitBeforeShowing(CompletableFuture<Void> work) {
         if (!work.isDone()) {
-            changing = CompletableFuture.allOf(changing, work)
-                    .orTimeout(MAX_SLOW_CHANGE_SECONDS, TimeUnit.SECONDS)
+            changing = clock.orTimeout(
+                            CompletableFuture.allOf(changing, work), TimeUnit.SECONDS.toMillis(MAX_SLOW_CHANGE_SECONDS))
                     .exceptionally(failure -> {
                         LOG.warn("a change of settings is shown, but may not be in force yet: {}", failure.toString());
                         return null;

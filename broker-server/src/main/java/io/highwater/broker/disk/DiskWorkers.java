@@ -2,6 +2,7 @@ package io.highwater.broker.disk;
 
 import io.highwater.scheduling.Clock;
 import io.highwater.scheduling.FatalErrors;
+import io.highwater.scheduling.PendingTasks;
 import io.highwater.scheduling.ThreadPool;
 import io.highwater.scheduling.Timers;
 import io.vertx.core.Future;
@@ -51,6 +52,7 @@ public class DiskWorkers implements AutoCloseable {
     /** Has no queue. The {@link SyncQueue} of each log directory limits its threads. */
     private final ThreadPool syncers = new ThreadPool("highwater-sync", ThreadPool.LIMITED_BY_CALLER, 0);
 
+    private final PendingTasks pending = new PendingTasks();
     private final AtomicLong filesToDelete = new AtomicLong();
     private final long maxFilesToDelete;
     private volatile long closeWaitSeconds = CLOSE_WAIT_SECONDS;
@@ -77,12 +79,11 @@ public class DiskWorkers implements AutoCloseable {
 
     private record LaneOfDirectory(Lane lane, DirectoryDisk disk) {}
 
-    /** Starts {@code threads} workers, and up to as many for each lane of each log directory when they are needed. */
-    public DiskWorkers(int threads) {
-        this(threads, Long.MAX_VALUE, Clock.SYSTEM);
-    }
-
-    /** @param deletionBytes the heap for files that wait in {@link #deleteAfter} */
+    /**
+     * Starts {@code threads} workers, and up to as many for each lane of each log directory when they are needed.
+     *
+     * @param deletionBytes the heap for files that wait in {@link #deleteAfter}
+     */
     public DiskWorkers(int threads, long deletionBytes, Clock clock) {
         maxFilesToDelete = Math.min(MAX_FILES_TO_DELETE, deletionBytes / DELETED_FILE_BYTES);
         executor = new Timers("highwater-disk", threads, clock);
@@ -153,18 +154,24 @@ public class DiskWorkers implements AutoCloseable {
         return submitTo(syncers, Executors.callable(work));
     }
 
-    static <T> Future<T> submitTo(ThreadPoolExecutor executor, Callable<T> work) {
+    <T> Future<T> submitTo(ThreadPoolExecutor executor, Callable<T> work) {
         Promise<T> promise = Promise.promise();
         if (executor.getQueue().size() >= MAX_WAITING) {
             return Future.failedFuture(new RejectedExecutionException("more than " + MAX_WAITING + " disk tasks wait"));
         }
-        Runnable task = () -> complete(promise, work);
+        Runnable task = () -> {
+            complete(promise, work);
+            pending.onEnded();
+        };
+        pending.onAdded();
         try {
             executor.execute(task);
         } catch (RejectedExecutionException e) {
+            pending.onEnded();
             return Future.failedFuture(e);
         } catch (OutOfMemoryError noThread) { // the JVM does not stop at the system's limit of threads
             executor.remove(task);
+            pending.onEnded();
             return Future.failedFuture(new RejectedExecutionException(noThread.getMessage(), noThread));
         }
         return promise.future();
@@ -217,6 +224,11 @@ public class DiskWorkers implements AutoCloseable {
      */
     public Runnable every(long firstMs, long intervalMs, String name, Task work) {
         return executor.every(firstMs, intervalMs, () -> runLogging(name, work));
+    }
+
+    /** Counts the submitted work and the syncs, but no work that is scheduled for later. */
+    public PendingTasks pending() {
+        return pending;
     }
 
     /** The number of waiting tasks, including scheduled ones. */

@@ -1,5 +1,6 @@
 package io.highwater.broker.metrics;
 
+import io.highwater.scheduling.Clock;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
@@ -29,8 +30,8 @@ final class ConnectionMetrics implements SeriesSource {
         private final LongAdder opened = new LongAdder();
         private final LongAdder closed = new LongAdder();
         private volatile boolean accepts = true;
-        private final ScrapeRate openedRate = new ScrapeRate(System.nanoTime());
-        private final ScrapeRate closedRate = new ScrapeRate(System.nanoTime());
+        private final ScrapeRate openedRate = new ScrapeRate(Clock.SYSTEM.nanos());
+        private final ScrapeRate closedRate = new ScrapeRate(Clock.SYSTEM.nanos());
         private final Traffic received = new Traffic();
         private final Traffic sent = new Traffic();
         private final Traffic bytesIn = new Traffic();
@@ -39,7 +40,7 @@ final class ConnectionMetrics implements SeriesSource {
 
     private record Traffic(LongAdder total, ScrapeRate rate) {
         Traffic() {
-            this(new LongAdder(), new ScrapeRate(System.nanoTime()));
+            this(new LongAdder(), new ScrapeRate(Clock.SYSTEM.nanos()));
         }
     }
 
@@ -80,7 +81,7 @@ final class ConnectionMetrics implements SeriesSource {
 
     @Override
     public void writeTo(SeriesWriter out) {
-        long nowNanos = System.nanoTime();
+        long nowNanos = Clock.SYSTEM.nanos();
         each(out.gauge(J + "connection_count", "Connections that are open"), ConnectionMetrics::open, nowNanos);
         each(
                 out.counter(J + "connection_creation_total", "Connections that were accepted"),

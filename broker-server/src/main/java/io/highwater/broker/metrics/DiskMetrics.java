@@ -1,6 +1,7 @@
 package io.highwater.broker.metrics;
 
 import io.highwater.broker.disk.DirectoryDisk;
+import io.highwater.scheduling.Clock;
 import io.highwater.storage.dir.DiskSpace;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -104,7 +105,7 @@ public final class DiskMetrics implements SeriesSource {
                 "kafka_log_logflushstats_logflushrateandtimems",
                 "summary",
                 "Milliseconds that a flush of a log took, over the last one to two minutes");
-        flushes.write(out, NANOS_PER_MS, System.nanoTime());
+        flushes.write(out, NANOS_PER_MS, Clock.SYSTEM.nanos());
         out.gauge("highwater_log_open_segments", "Segments with open files").sample(openSegments.getAsLong());
         out.counter("highwater_log_segment_evictions_total", "Segments closed to make room for others")
                 .sample(evictions.getAsLong());

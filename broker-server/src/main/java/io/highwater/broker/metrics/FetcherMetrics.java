@@ -1,5 +1,6 @@
 package io.highwater.broker.metrics;
 
+import io.highwater.scheduling.Clock;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -57,7 +58,7 @@ public final class FetcherMetrics implements SeriesSource {
     }
 
     private synchronized double slowest(List<Fetcher> now) {
-        long nowNanos = System.nanoTime();
+        long nowNanos = Clock.SYSTEM.nanos();
         rates.keySet().retainAll(now.stream().map(Fetcher::clientId).toList());
         return now.stream()
                 .mapToDouble(each -> rates.computeIfAbsent(each.clientId(), absent -> new ScrapeRate(nowNanos))

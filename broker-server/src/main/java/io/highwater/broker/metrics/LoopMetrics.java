@@ -1,5 +1,6 @@
 package io.highwater.broker.metrics;
 
+import io.highwater.scheduling.Clock;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -39,7 +40,7 @@ public final class LoopMetrics implements SeriesSource, MeterBinder {
 
     /** @param loops all event loops of the broker */
     public LoopMetrics(List<EventExecutor> loops) {
-        this(loops, System::nanoTime);
+        this(loops, Clock.SYSTEM::nanos);
     }
 
     LoopMetrics(List<EventExecutor> loops, LongSupplier nanoClock) {

@@ -1,5 +1,6 @@
 package io.highwater.broker.metrics;
 
+import io.highwater.scheduling.Clock;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -216,7 +217,7 @@ public final class NetworkMetrics implements SeriesSource, MeterBinder {
                 RequestCounts.ERRORS,
                 "Error codes in answers, those that say NONE too",
                 family -> ofEach(each -> each.writeErrors(family)));
-        long nowNanos = System.nanoTime();
+        long nowNanos = Clock.SYSTEM.nanos();
         for (ApiTimes.Phase phase : ApiTimes.Phase.values()) {
             out.family(phase.family, "summary", phase.help);
             ofEach(each -> each.writeTimes(out, phase, nowNanos));

@@ -2,6 +2,7 @@ package io.highwater.broker.metrics;
 
 import io.highwater.controlplane.quota.QuotaKind;
 import io.highwater.controlplane.quota.QuotaOwner;
+import io.highwater.scheduling.Clock;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -92,7 +93,7 @@ public final class QuotaMetrics implements SeriesSource {
     }
 
     private synchronized List<Sample> sample(List<Quota> now) {
-        long nowNanos = System.nanoTime();
+        long nowNanos = Clock.SYSTEM.nanos();
         rates.keySet().retainAll(now.stream().map(Key::of).collect(Collectors.toSet()));
         return now.stream()
                 .map(each -> {

@@ -2,6 +2,7 @@ package io.highwater.broker.metrics;
 
 import io.highwater.coordination.runtime.CoordinatorMetric;
 import io.highwater.coordination.txn.RetriedTransactions;
+import io.highwater.scheduling.Clock;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
@@ -51,7 +52,7 @@ public final class TransactionMetrics implements SeriesSource {
                 "summary",
                 "Milliseconds that the first records of a transaction in a partition waited for its coordinator, over"
                         + " the last one to two minutes");
-        verificationNanos.write(out, NANOS_PER_MS, System.nanoTime());
+        verificationNanos.write(out, NANOS_PER_MS, Clock.SYSTEM.nanos());
         out.gauge(VERIFICATION + "failurerate_count", "Partitions whose coordinator refused records or did not answer")
                 .sample(verificationFailures.sum());
         RetriedTransactions now = retried.get();

@@ -41,7 +41,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
@@ -273,9 +272,9 @@ public final class Listener {
             return Future.succeededFuture(install(channel, vertxHandler, remote, slices, security.tlsHandler(remote)));
         }
         Promise<Connection> installed = Promise.promise();
-        var unused = CompletableFuture.completedFuture(remote)
-                .thenApplyAsync(security::tlsHandler, security.logins())
-                .orTimeout(network.sockets().maxLoginMs(), TimeUnit.MILLISECONDS)
+        var handler = CompletableFuture.completedFuture(remote).thenApplyAsync(security::tlsHandler, security.logins());
+        var unused = network.clock()
+                .orTimeout(handler, network.sockets().maxLoginMs())
                 .whenCompleteAsync(
                         (tls, failure) -> {
                             if (failure != null) {

@@ -330,7 +330,7 @@ final class LoginHandler extends ChannelInboundHandlerAdapter {
             // The session is endless, so there is nothing more to do.
             context().pipeline().remove(this);
         } else {
-            sessionEndNanos = end - System.nanoTime() + clock.nanos(); // Kafka's login uses the system's clock
+            sessionEndNanos = end - Clock.SYSTEM.nanos() + clock.nanos(); // Kafka's login uses the system's clock
         }
     }
 

@@ -1,23 +1,28 @@
 package io.highwater.broker.partition;
 
 import io.highwater.broker.metrics.Metrics;
+import io.highwater.scheduling.Clock;
 import io.vertx.core.Promise;
 import org.apache.kafka.common.protocol.Errors;
 
 /** A write with acks=all, or with a {@link HeldAcknowledgement}, that is in the leader's log, and waits until it is committed. */
 final class DelayedProduce extends AwaitedOffset {
     private final PartitionLock lock;
+    private final Clock clock;
     private final AppendOutcome outcome;
     private final int leaderEpoch;
     private final Metrics metrics;
-    private final long appendedNanos = System.nanoTime();
+    private final long appendedNanos;
     private final long parkedAtMs;
     private final Promise<AppendOutcome> promise = Promise.promise();
 
     /** @param nowMs monotonic */
-    DelayedProduce(PartitionLock lock, AppendOutcome outcome, int leaderEpoch, Metrics metrics, long nowMs) {
+    DelayedProduce(
+            PartitionLock lock, AppendOutcome outcome, int leaderEpoch, Metrics metrics, long nowMs, Clock clock) {
+        this.clock = clock;
         super(outcome.nextOffset());
         this.lock = lock;
+        this.appendedNanos = clock.nanos();
         this.outcome = outcome;
         this.leaderEpoch = leaderEpoch;
         this.metrics = metrics;
@@ -47,7 +52,7 @@ final class DelayedProduce extends AwaitedOffset {
             metrics.waits().produce().answered();
         }
         if (error == Errors.NONE) {
-            metrics.replicas().committed(System.nanoTime() - appendedNanos);
+            metrics.replicas().committed(clock.nanos() - appendedNanos);
         }
         promise.complete(error == Errors.NONE ? outcome : unconfirmed(error));
     }

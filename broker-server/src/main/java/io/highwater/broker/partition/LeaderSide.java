@@ -286,8 +286,8 @@ public final class LeaderSide {
             services.metrics().replicas().committed(0);
             return Future.succeededFuture(outcome);
         }
-        DelayedProduce delayed =
-                new DelayedProduce(lock, outcome, state.role().leaderEpoch(), services.metrics(), nowMs);
+        DelayedProduce delayed = new DelayedProduce(
+                lock, outcome, state.role().leaderEpoch(), services.metrics(), nowMs, services.clock());
         services.deadlines().set(delayed, write.timeoutMs);
         role.delayed().add(delayed);
         if (isHeld) {

@@ -106,10 +106,10 @@ public final class LogMaintenance {
 
     /** Flushes the log, and waits for the disk. */
     public void flush() throws IOException {
-        long startNanos = System.nanoTime();
+        long startNanos = services.clock().nanos();
         tasks.directory().disk().faults().beforeSync();
         log.flush();
-        services.metrics().disk().flushed(System.nanoTime() - startNanos);
+        services.metrics().disk().flushed(services.clock().nanos() - startNanos);
     }
 
     /** See {@link SharedLog#flushSynced}. */
@@ -135,7 +135,7 @@ public final class LogMaintenance {
     private boolean syncNow() throws IOException {
         LeaderReplica leader = lock.ask(ReplicaRole::leader);
         long endOffset = log.logEndOffset();
-        long startNanos = System.nanoTime();
+        long startNanos = services.clock().nanos();
         try {
             tasks.directory().disk().faults().beforeSync();
             if (!log.sync()) {
@@ -145,7 +145,7 @@ public final class LogMaintenance {
             tasks.directory().failed(log, e);
             throw e;
         }
-        services.metrics().disk().flushed(System.nanoTime() - startNanos);
+        services.metrics().disk().flushed(services.clock().nanos() - startNanos);
         if (leader != null) {
             lock.change((role, nowMs) -> role.asLeader().onFlushed(leader, endOffset, nowMs));
         }

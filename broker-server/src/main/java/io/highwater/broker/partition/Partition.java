@@ -108,7 +108,13 @@ public final class Partition {
     /** Its records in tiered storage. */
     public RemotePart remote() {
         return new RemotePart(
-                new TopicIdPartition(topicId, topicPartition), log, state, lock, reads, services.remote());
+                new TopicIdPartition(topicId, topicPartition),
+                log,
+                state,
+                lock,
+                reads,
+                services.remote(),
+                services.clock());
     }
 
     /** The compaction of its log. */

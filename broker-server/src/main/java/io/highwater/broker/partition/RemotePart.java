@@ -1,5 +1,6 @@
 package io.highwater.broker.partition;
 
+import io.highwater.scheduling.Clock;
 import io.highwater.storage.epoch.LeaderEpoch;
 import io.highwater.storage.log.PartitionLog;
 import io.highwater.storage.log.SharedLog;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /** The records of a partition that are in tiered storage, and what tiering may change in its log. Any thread. */
 public final class RemotePart {
     private final TopicIdPartition id;
+    private final Clock clock;
     private final SharedLog log;
     private final PublishedState state;
     private final PartitionLock lock;
@@ -29,7 +31,9 @@ public final class RemotePart {
             PublishedState state,
             PartitionLock lock,
             PartitionReads reads,
-            RemoteLogs remote) {
+            RemoteLogs remote,
+            Clock clock) {
+        this.clock = clock;
         this.id = id;
         this.log = log;
         this.state = state;
@@ -165,7 +169,7 @@ public final class RemotePart {
                         && owned.deleteBelow(
                                 Math.min(offset, state.highWatermark()),
                                 "they were beyond the retention of the tiered store",
-                                System.currentTimeMillis())
+                                clock.wallMs())
                 ? role.onLogStartRaised(owned)
                 : Completions.NOTHING);
     }

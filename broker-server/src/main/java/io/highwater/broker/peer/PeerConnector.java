@@ -47,7 +47,7 @@ public final class PeerConnector implements AutoCloseable {
     private final HostResolver hosts;
     private final Clock clock;
     private final RefusedLogins refusedLogins;
-    private final RefusalLines refusalLines = new RefusalLines(System::nanoTime);
+    private final RefusalLines refusalLines;
 
     /**
      * Connects to nobody yet.
@@ -61,8 +61,9 @@ public final class PeerConnector implements AutoCloseable {
             LiveConfig config,
             Certificates certificates,
             Supplier<ClusterImage> image,
-            PeerAddresses addresses) {
-        this(vertx, config, certificates, image, addresses, new HostResolver(vertx), Clock.SYSTEM);
+            PeerAddresses addresses,
+            Clock clock) {
+        this(vertx, config, certificates, image, addresses, new HostResolver(vertx), clock);
     }
 
     /** @param clock measures silence */
@@ -78,6 +79,7 @@ public final class PeerConnector implements AutoCloseable {
         this.image = image;
         this.hosts = hosts;
         this.clock = clock;
+        this.refusalLines = new RefusalLines(clock::nanos);
         this.refusedLogins = new RefusedLogins(clock::monotonicMs);
         this.addresses = addresses;
         BrokerConfig atStart = config.current();

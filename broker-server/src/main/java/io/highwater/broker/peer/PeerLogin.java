@@ -2,6 +2,7 @@ package io.highwater.broker.peer;
 
 import io.highwater.broker.security.SaslExchange;
 import io.highwater.broker.security.SaslLogins;
+import io.highwater.scheduling.Clock;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -140,7 +141,7 @@ final class PeerLogin extends ChannelDuplexHandler {
     }
 
     private boolean isDue() {
-        return againNanos != null && System.nanoTime() - againNanos >= 0;
+        return againNanos != null && Clock.SYSTEM.nanos() - againNanos >= 0;
     }
 
     private void repeatIfIdle(ChannelHandlerContext ctx) {

@@ -1,6 +1,7 @@
 package io.highwater.broker.replicas;
 
 import io.highwater.broker.config.LiveConfig;
+import io.highwater.scheduling.Clock;
 import io.highwater.scheduling.RateBucket;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -16,9 +17,11 @@ final class MoveThrottle {
     private static final long MAX_STEP_BYTES = 16 << 20;
 
     private final LiveConfig config;
+    private final Clock clock;
     private @Nullable RateBucket bucket;
 
-    MoveThrottle(LiveConfig config) {
+    MoveThrottle(LiveConfig config, Clock clock) {
+        this.clock = clock;
         this.config = config;
     }
 
@@ -41,7 +44,7 @@ final class MoveThrottle {
     }
 
     private synchronized long take(long bytes, double rate) {
-        long nowNanos = System.nanoTime();
+        long nowNanos = clock.nanos();
         if (bucket == null || bucket.perSecond() != rate) {
             int savedSeconds = config.current().getInt("alter.log.dirs.replication.quota.window.size.seconds");
             bucket = RateBucket.empty(rate, savedSeconds, nowNanos);

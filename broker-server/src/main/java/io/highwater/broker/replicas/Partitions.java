@@ -15,6 +15,7 @@ import io.highwater.controlplane.ImageChange;
 import io.highwater.controlplane.ImageListener;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.replication.WriteWaits;
+import io.highwater.scheduling.Clock;
 import io.highwater.scheduling.ThreadPool;
 import io.highwater.storage.dir.CleanShutdown;
 import io.highwater.storage.dir.LogDirectory;
@@ -70,6 +71,7 @@ public final class Partitions implements ImageListener, AutoCloseable {
     private final LoadProgress loadProgress = new LoadProgress();
     private final Promise<Void> loaded = Promise.promise();
     private final ExecutorService applier;
+    private final Clock clock;
     private final @Nullable DirectoryDisk metadataDisk;
 
     private final AtomicBoolean isEnded = new AtomicBoolean();
@@ -107,6 +109,7 @@ public final class Partitions implements ImageListener, AutoCloseable {
             Consumer<Throwable> onAllDirectoriesFailed,
             ExecutorService applier) {
         this.applier = applier;
+        this.clock = services.clock();
         this.config = config;
         Path metadata = config.current().metadataLogDir();
         this.metadataDisk = config.current().logDirs().contains(metadata)
@@ -269,6 +272,11 @@ public final class Partitions implements ImageListener, AutoCloseable {
         if (directories.areLoaded()) {
             periodicTasks.start(config.current(), this::retryFailed);
         }
+    }
+
+    /** That of its node. */
+    public Clock clock() {
+        return clock;
     }
 
     /** Opens no further log, because the broker stops. Does not wait for those that are being opened. Any thread. */

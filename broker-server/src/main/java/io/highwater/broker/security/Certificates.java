@@ -120,11 +120,6 @@ public final class Certificates implements AutoCloseable {
         }
     }
 
-    /** Starts without any. */
-    public Certificates(BrokerConfig config) {
-        this(config, Clock.SYSTEM);
-    }
-
     /** The same with a clock that decides when files are looked at, and which certificates are valid. */
     public Certificates(BrokerConfig config, Clock clock) {
         this.clock = clock;
@@ -214,7 +209,8 @@ public final class Certificates implements AutoCloseable {
     public void follow(LiveConfig live) {
         live.beforeChange((then, named) -> {
             if (named.stream().anyMatch(name -> name.contains("ssl."))) {
-                check(then).orTimeout(MAX_CHECK_SECONDS, TimeUnit.SECONDS).join();
+                clock.orTimeout(check(then), TimeUnit.SECONDS.toMillis(MAX_CHECK_SECONDS))
+                        .join();
             }
         });
         live.onSlowChange(this::use);

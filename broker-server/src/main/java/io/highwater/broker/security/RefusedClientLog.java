@@ -1,5 +1,6 @@
 package io.highwater.broker.security;
 
+import io.highwater.scheduling.Stopwatch;
 import java.net.InetAddress;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -33,7 +34,7 @@ public final class RefusedClientLog {
 
     /** Those of one address in one period. */
     private static final class Failures {
-        final long startNanos = System.nanoTime();
+        final Stopwatch age = new Stopwatch();
         final Set<String> reasons = new HashSet<>();
         int withoutLine;
     }
@@ -68,7 +69,7 @@ public final class RefusedClientLog {
         int others = 0;
         synchronized (this) {
             Failures current = failures.get(address);
-            if (current == null || System.nanoTime() - current.startNanos >= PERIOD_NANOS) {
+            if (current == null || current.age.elapsedNanos() >= PERIOD_NANOS) {
                 others = current == null ? 0 : current.withoutLine;
                 current = new Failures();
                 failures.put(address, current);

@@ -1,5 +1,6 @@
 package io.highwater.broker.security;
 
+import io.highwater.scheduling.Clock;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -73,7 +74,7 @@ public final class SaslExchange implements AutoCloseable {
     private byte[] again(@Nullable NetworkReceive handshake) throws IOException {
         Authenticator previous = authenticator;
         authenticator = authenticators.get();
-        authenticator.reauthenticate(new ReauthenticationContext(previous, handshake, System.nanoTime()));
+        authenticator.reauthenticate(new ReauthenticationContext(previous, handshake, Clock.SYSTEM.nanos()));
         return proceed();
     }
 

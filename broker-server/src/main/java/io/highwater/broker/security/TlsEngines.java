@@ -3,6 +3,7 @@ package io.highwater.broker.security;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.ListenerEndpoint;
 import io.highwater.controlplane.pem.PemEngineFactory;
+import io.highwater.scheduling.Clock;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
@@ -236,7 +237,7 @@ public final class TlsEngines implements AutoCloseable {
         if (current.factory.sslEngineFactory().shouldBeRebuilt(newConfigs)) {
             checkStores(newConfigs);
         }
-        validate(newConfigs, Instant.now());
+        validate(newConfigs, Clock.SYSTEM.now());
     }
 
     /** Kafka's rules for a change, except where they leave no way to the new stores. */
@@ -265,7 +266,7 @@ public final class TlsEngines implements AutoCloseable {
      * @throws ConfigException if they cannot be used, or if Kafka allows no such change; the old ones remain
      */
     public boolean update(Map<String, Object> newConfigs) {
-        return update(newConfigs, Instant.now());
+        return update(newConfigs, Clock.SYSTEM.now());
     }
 
     synchronized boolean update(Map<String, Object> newConfigs, Instant now) {

@@ -1,4 +1,4 @@
-/** Reads points in time as people write them. */
+/** Timers on event loops, and points in time as people write them. */
 @NullMarked
 package io.highwater.broker.time;
 

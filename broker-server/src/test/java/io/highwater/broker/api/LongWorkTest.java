@@ -8,6 +8,7 @@ import io.highwater.broker.limits.memory.MemoryPool;
 import io.highwater.broker.limits.memory.Pool;
 import io.highwater.controlplane.access.Authorizer;
 import io.highwater.controlplane.access.Caller;
+import io.highwater.scheduling.Clock;
 import io.highwater.wire.frame.PreEncodedMessage;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class LongWorkTest {
-    private final MemoryBudget memory = MemoryBudget.ofProcess();
+    private final MemoryBudget memory = MemoryBudget.ofProcess(Clock.SYSTEM);
     private final Queue<Runnable> timeouts = new ConcurrentLinkedQueue<>();
     private final LongWork answers = new LongWork(memory, ms -> timeouts::add);
     private final CountDownLatch gate = new CountDownLatch(1);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.broker.limits.memory.MemoryBudget;
 import io.highwater.controlplane.ClusterImage;
+import io.highwater.scheduling.Clock;
 import io.highwater.wire.api.ListenerRole;
 import java.util.Map;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -19,7 +20,8 @@ class SecurityApiTest {
 
     private static RequestRouter router() {
         RequestRouter.Builder routes = RequestRouter.builder(ListenerRole.BROKER);
-        SecurityApi.addTo(routes, new FakeControlPlane(ClusterImage.empty()), new LongWork(MemoryBudget.ofProcess()));
+        SecurityApi.addTo(
+                routes, new FakeControlPlane(ClusterImage.empty()), new LongWork(MemoryBudget.ofProcess(Clock.SYSTEM)));
         return routes.build(() -> new BrokerVersions("cluster", 1, Map.of(), Map.of(), -1));
     }
 

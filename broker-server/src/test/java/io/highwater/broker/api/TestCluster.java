@@ -5,6 +5,7 @@ import io.highwater.broker.config.LiveConfig;
 import io.highwater.controlplane.BrokerView;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.controlplane.TopicView;
+import io.highwater.scheduling.Clock;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -30,7 +31,7 @@ public final class TestCluster {
                 "controller.listener.names", "CONTROLLER",
                 "controller.quorum.voters", "1@127.0.0.1:9093"));
         all.putAll(settings);
-        return new LiveConfig(BrokerConfig.of(all));
+        return new LiveConfig(BrokerConfig.of(all), Clock.SYSTEM);
     }
 
     /** A broker on the host {@code hID} with these listeners, all on port 9092. */

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.disk.DiskWorkers;
+import io.highwater.scheduling.Clock;
 import io.netty.util.concurrent.EventExecutor;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -43,7 +44,7 @@ class BreakdownTest {
         }),
         TASK_OF_NETTY(loop -> loop.execute(BreakdownTest::fail)),
         DISK_WORKER(loop -> loop.execute(() -> {
-            try (DiskWorkers disk = new DiskWorkers(1)) {
+            try (DiskWorkers disk = new DiskWorkers(1, Long.MAX_VALUE, Clock.SYSTEM)) {
                 var unused = disk.run(BreakdownTest::fail);
             }
         })),

@@ -57,7 +57,7 @@ class ControllerRouterTest {
                 new ConfigsServices(
                         TestCluster.config(Map.of()),
                         controlPlane,
-                        new LongWork(MemoryBudget.ofProcess()),
+                        new LongWork(MemoryBudget.ofProcess(Clock.SYSTEM)),
                         Runnable::run,
                         ListenerRole.CONTROLLER),
                 () -> new BrokerVersions("c", 1, Map.of(), Map.of(), -1),

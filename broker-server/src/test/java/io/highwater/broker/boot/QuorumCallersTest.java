@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.api.Requests;
 import io.highwater.controlplane.access.Authorizer;
+import io.highwater.scheduling.Clock;
 import io.vertx.core.Future;
 import java.time.Duration;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
@@ -21,7 +22,7 @@ class QuorumCallersTest {
     @Test
     @Tag("long")
     void itListensForTheWholeTimeAfterALateFirstResponse() throws InterruptedException {
-        QuorumCallers callers = new QuorumCallers();
+        QuorumCallers callers = new QuorumCallers(Clock.SYSTEM);
         var client = Requests.client("1", "CONTROLLER", Authorizer.ALLOWS_EVERYTHING, Future.succeededFuture());
         ApiRequest request = new ApiRequest(
                 ApiKeys.API_VERSIONS, new RequestHeaderData(), new ApiVersionsRequestData(), 0, client, 0, () -> {});

@@ -202,13 +202,13 @@ class RegisteredHandlersTest {
                 "controller.quorum.bootstrap.servers", "127.0.0.1:9093"));
         NodeParts node = new NodeParts(
                 config,
-                new LiveConfig(config),
+                new LiveConfig(config, Clock.SYSTEM),
                 new NodeIdentity("c", 1, List.of(), List.of(), false),
                 vertx,
                 metrics,
-                NetworkSettings.context(config, metrics, Authorizer.ALLOWS_EVERYTHING),
+                NetworkSettings.context(config, metrics, Authorizer.ALLOWS_EVERYTHING, Clock.SYSTEM),
                 controlPlane,
-                new Certificates(config),
+                new Certificates(config, Clock.SYSTEM),
                 new TelemetryExporters(),
                 RegisteredHandlersTest::versions,
                 NodeHost.PLAIN);
@@ -223,7 +223,7 @@ class RegisteredHandlersTest {
                 new ConfigsServices(
                         TestCluster.config(Map.of()),
                         controlPlane,
-                        new LongWork(MemoryBudget.ofProcess()),
+                        new LongWork(MemoryBudget.ofProcess(Clock.SYSTEM)),
                         Runnable::run,
                         ListenerRole.CONTROLLER),
                 RegisteredHandlersTest::versions,

@@ -3,6 +3,7 @@ package io.highwater.broker.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.highwater.scheduling.Clock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 class LiveConfigTest {
     private final LiveConfig live = new LiveConfig(
-            BrokerConfig.of(ContradictionsTest.combinedWith("log.retention.hours=1;message.max.bytes=10")));
+            BrokerConfig.of(ContradictionsTest.combinedWith("log.retention.hours=1;message.max.bytes=10")),
+            Clock.SYSTEM);
 
     @Test
     void dynamicProvidersAreReportedAsWithoutEffectAndNotAsUsed() {
@@ -175,8 +177,10 @@ class LiveConfigTest {
 
     @Test
     void aStoredLoginOfTheListenerForBrokersIsSkippedWithoutShowingIt() {
-        LiveConfig secured = new LiveConfig(BrokerConfig.of(ContradictionsTest.combinedWith(
-                "listener.security.protocol.map=PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT")));
+        LiveConfig secured = new LiveConfig(
+                BrokerConfig.of(ContradictionsTest.combinedWith(
+                        "listener.security.protocol.map=PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT")),
+                Clock.SYSTEM);
 
         List<String> leftOut = secured.applyDynamic(
                 Map.of(),
@@ -241,6 +245,6 @@ class LiveConfigTest {
     private static LiveConfig withProvider() {
         Map<String, String> settings = new HashMap<>(ContradictionsTest.combinedWith("config.providers=file"));
         settings.putAll(provider());
-        return new LiveConfig(BrokerConfig.of(settings));
+        return new LiveConfig(BrokerConfig.of(settings), Clock.SYSTEM);
     }
 }

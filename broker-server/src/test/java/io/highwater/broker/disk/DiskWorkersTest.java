@@ -3,6 +3,7 @@ package io.highwater.broker.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.highwater.scheduling.Clock;
 import io.vertx.core.Future;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
@@ -18,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class DiskWorkersTest {
-    private final DiskWorkers disk = new DiskWorkers(1);
+    private final DiskWorkers disk = new DiskWorkers(1, Long.MAX_VALUE, Clock.SYSTEM);
 
     @AfterEach
     void close() {
@@ -61,7 +62,7 @@ class DiskWorkersTest {
                 });
         AtomicReference<Future<Boolean>> result = new AtomicReference<>();
 
-        Throwable thrown = catchThrowable(() -> result.set(DiskWorkers.submitTo(refusing, () -> true)));
+        Throwable thrown = catchThrowable(() -> result.set(disk.submitTo(refusing, () -> true)));
 
         assertThat(thrown).isNull();
         assertThat(result.get().cause()).hasMessageContaining("unable to create native thread");
@@ -96,7 +97,7 @@ class DiskWorkersTest {
 
     @Test
     void aDeletionLosesItsDelayIfTooManyFilesWait() throws Exception {
-        try (DiskWorkers workers = new DiskWorkers(1)) {
+        try (DiskWorkers workers = new DiskWorkers(1, Long.MAX_VALUE, Clock.SYSTEM)) {
             CompletableFuture<String> first = new CompletableFuture<>();
             workers.deleteAfter(3_600_000, (int) DiskWorkers.MAX_FILES_TO_DELETE, "many", () -> first.complete("many"));
             workers.deleteAfter(3_600_000, 1, "one more", () -> first.complete("one more"));

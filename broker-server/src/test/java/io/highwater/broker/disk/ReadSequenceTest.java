@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** Each lane has one thread. The first letter of a partition tells its disk, if it needs one. */
 class ReadSequenceTest implements ReadSequence.Reader<String> {
-    private final DiskWorkers workers = new DiskWorkers(1);
+    private final DiskWorkers workers = new DiskWorkers(1, Long.MAX_VALUE, Clock.SYSTEM);
     private final DirectoryDisk good = new DirectoryDisk(Path.of("good"), () -> 1, Clock.SYSTEM);
     private final DirectoryDisk hung = new DirectoryDisk(Path.of("hung"), () -> 1, Clock.SYSTEM);
     private final CompletableFuture<Void> hangBegun = new CompletableFuture<>();

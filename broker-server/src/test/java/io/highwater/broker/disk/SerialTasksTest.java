@@ -20,7 +20,7 @@ class SerialTasksTest {
     void tasksBehindASlowOneLeaveTheOtherWorkersFreeAndKeepTheirOrder() throws Exception {
         CountDownLatch slowDisk = new CountDownLatch(1);
         List<Integer> order = new CopyOnWriteArrayList<>();
-        try (DiskWorkers disk = new DiskWorkers(2)) {
+        try (DiskWorkers disk = new DiskWorkers(2, Long.MAX_VALUE, Clock.SYSTEM)) {
             SerialTasks tasks = new SerialTasks(disk, directory);
             List<Future<Boolean>> all = IntStream.range(0, 4)
                     .mapToObj(i -> tasks.submit(() -> slowDisk.await(60, TimeUnit.SECONDS) && order.add(i)))
@@ -36,7 +36,7 @@ class SerialTasksTest {
 
     @Test
     void closedWorkersFailEachTask() {
-        DiskWorkers disk = new DiskWorkers(1);
+        DiskWorkers disk = new DiskWorkers(1, Long.MAX_VALUE, Clock.SYSTEM);
         SerialTasks tasks = new SerialTasks(disk, directory);
 
         disk.close();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.highwater.broker.time.ManualClock;
+import io.highwater.scheduling.Clock;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
@@ -13,7 +14,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class SyncQueueTest {
-    private final DiskWorkers workers = new DiskWorkers(1);
+    private final DiskWorkers workers = new DiskWorkers(1, Long.MAX_VALUE, Clock.SYSTEM);
     private final SyncQueue queue = new SyncQueue();
     private final HeldSyncs disk = new HeldSyncs();
 
@@ -82,7 +83,7 @@ class SyncQueueTest {
     void theWriteBackGoesOnAfterTheSystemHasRefusedThreads() {
         AtomicInteger refusals = new AtomicInteger(SyncQueue.MAX_THREADS);
         AtomicInteger syncs = new AtomicInteger();
-        try (DiskWorkers scarce = new DiskWorkers(1) {
+        try (DiskWorkers scarce = new DiskWorkers(1, Long.MAX_VALUE, Clock.SYSTEM) {
             @Override
             protected Future<?> sync(Runnable work) {
                 if (refusals.getAndDecrement() > 0) {

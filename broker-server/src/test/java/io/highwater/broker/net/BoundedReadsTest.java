@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.highwater.broker.limits.memory.MemoryBudget;
 import io.highwater.broker.limits.memory.Pool;
+import io.highwater.scheduling.Clock;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.FixedRecvByteBufAllocator;
@@ -16,7 +17,8 @@ class BoundedReadsTest {
     @Test
     void oneReadOfEachConnectionFitsIntoAnEighthOfTheMemory() {
         long heapBytes = Runtime.getRuntime().maxMemory();
-        long most = MemoryBudget.ofProcess().pool(Pool.CONNECTIONS).maxBytes() / AcceptedConnection.PLAIN_BYTES;
+        long most =
+                MemoryBudget.ofProcess(Clock.SYSTEM).pool(Pool.CONNECTIONS).maxBytes() / AcceptedConnection.PLAIN_BYTES;
 
         for (int connections = 1; connections <= most; connections *= 2) {
             assertThat((long) connections * readBytes(connections, false)).isLessThanOrEqualTo(heapBytes / 8);

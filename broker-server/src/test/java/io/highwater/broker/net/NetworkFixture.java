@@ -17,6 +17,7 @@ import io.highwater.broker.metrics.TestMetrics;
 import io.highwater.broker.time.SkippingClock;
 import io.highwater.controlplane.access.AccessRule;
 import io.highwater.controlplane.access.Authorizer;
+import io.highwater.scheduling.Clock;
 import io.highwater.wire.api.ListenerRole;
 import io.netty.util.concurrent.EventExecutor;
 import io.vertx.core.Future;
@@ -75,7 +76,8 @@ final class NetworkFixture implements AutoCloseable {
     final Metrics metrics = new Metrics(1, TestMetrics.USUAL);
     final SkippingClock clock = new SkippingClock();
     final ClientRefusals refusals = new ClientRefusals(clock);
-    final MemoryBudget memory = new MemoryBudget(4 * COST_LIMIT_BYTES, clock, MemoryBudget.NEXT_TICK);
+    final MemoryBudget memory =
+            new MemoryBudget(4 * COST_LIMIT_BYTES, clock, Clock.SYSTEM.delayed(MemoryBudget.TICK_MS));
     final MemoryPool frames = memory.pool(Pool.FRAMES);
     final MemoryPool costs = memory.pool(Pool.REQUESTS);
     final MemoryPool responses = memory.pool(Pool.RESPONSES);

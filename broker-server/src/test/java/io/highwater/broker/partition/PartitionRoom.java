@@ -77,7 +77,7 @@ public final class PartitionRoom implements AutoCloseable, ControllerRequests, P
     static final int GRACE_MS = 500;
 
     final ManualClock clock = new ManualClock();
-    final DiskWorkers disk = new DiskWorkers(1);
+    final DiskWorkers disk = new DiskWorkers(1, Long.MAX_VALUE, Clock.SYSTEM);
     final List<InSyncReplicasProposal> proposals = new ArrayList<>();
     final List<CompletableFuture<InSyncReplicasAnswer>> answers = new ArrayList<>();
     final List<Throwable> failures = new CopyOnWriteArrayList<>();

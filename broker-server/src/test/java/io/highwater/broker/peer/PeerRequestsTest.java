@@ -8,6 +8,7 @@ import io.highwater.broker.config.LiveConfig;
 import io.highwater.controlplane.BrokerView;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.ImageBuilder;
+import io.highwater.scheduling.Clock;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.internal.VertxInternal;
@@ -53,8 +54,8 @@ class PeerRequestsTest {
                 .broker(new BrokerView(
                         OTHER, 1, Uuid.randomUuid(), false, false, null, Map.of("PLAINTEXT", endpoint), List.of()))
                 .build();
-        requests =
-                new PeerRequests("test", vertx, config, network.connector(vertx, new LiveConfig(config), () -> image));
+        requests = new PeerRequests(
+                "test", vertx, config, network.connector(vertx, new LiveConfig(config, Clock.SYSTEM), () -> image));
     }
 
     @AfterEach

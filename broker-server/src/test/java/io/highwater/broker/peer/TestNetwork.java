@@ -6,6 +6,7 @@ import io.highwater.broker.security.Certificates;
 import io.highwater.broker.time.SteppedClock;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.PeerAddresses;
+import io.highwater.scheduling.Clock;
 import io.vertx.core.Vertx;
 import java.io.Closeable;
 import java.io.IOException;
@@ -33,7 +34,7 @@ public final class TestNetwork implements AutoCloseable {
             InetAddress old = oldAddresses.poll();
             return old == null ? InetAddress.getAllByName("127.0.0.1") : new InetAddress[] {old};
         });
-        Certificates certificates = new Certificates(config.current());
+        Certificates certificates = new Certificates(config.current(), Clock.SYSTEM);
         sockets.add(certificates::close);
         return new PeerConnector(vertx, config, certificates, image, PeerAddresses.NONE, hosts, clock);
     }

@@ -26,6 +26,7 @@ import io.highwater.broker.partition.Partition;
 import io.highwater.controlplane.TopicView;
 import io.highwater.controlplane.access.AccessRule;
 import io.highwater.replication.health.FollowerLinks;
+import io.highwater.scheduling.Clock;
 import io.highwater.wire.api.ListenerRole;
 import io.vertx.core.Future;
 import java.io.IOException;
@@ -84,7 +85,7 @@ class MovePausesTest {
                 node.partitions,
                 node::image,
                 node.disk,
-                new LongWork(MemoryBudget.ofProcess()),
+                new LongWork(MemoryBudget.ofProcess(Clock.SYSTEM)),
                 Runnable::run,
                 null,
                 new StateLimit(1, () -> 0),
@@ -97,7 +98,7 @@ class MovePausesTest {
                 node::image,
                 node.clock,
                 node.disk,
-                new AbortSearches(new LongWork(MemoryBudget.ofProcess()), node.disk),
+                new AbortSearches(new LongWork(MemoryBudget.ofProcess(Clock.SYSTEM)), node.disk),
                 () -> 50_000_000,
                 ReadReplicas.leadersOnly(),
                 node.noThrottle(),
@@ -112,7 +113,7 @@ class MovePausesTest {
                                 fetches,
                                 new FetchSessions(
                                         10,
-                                        MemoryBudget.ofProcess().pool(Pool.FETCH_SESSIONS),
+                                        MemoryBudget.ofProcess(Clock.SYSTEM).pool(Pool.FETCH_SESSIONS),
                                         node.clock::monotonicMs),
                                 new FollowerLinks()))
                 .build(() -> null);

@@ -3,6 +3,7 @@ package io.highwater.broker.replicas;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.broker.disk.DiskWorkers;
+import io.highwater.scheduling.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -15,7 +16,7 @@ class ReplicaWorkTest {
     void aTaskHasNotEndedWhileTheApplierActsOnItsResult() throws Exception {
         BlockingQueue<Runnable> applier = new LinkedBlockingQueue<>();
         List<Boolean> ended = new ArrayList<>();
-        try (DiskWorkers disk = new DiskWorkers(1)) {
+        try (DiskWorkers disk = new DiskWorkers(1, Long.MAX_VALUE, Clock.SYSTEM)) {
             ReplicaWork work = new ReplicaWork(disk, applier::add);
             work.begin(
                     "a test",

@@ -171,25 +171,27 @@ public final class TestNode implements AutoCloseable, ControllerRequests, Partit
                 directory.refreshIdentity();
             }
         }
-        config = new LiveConfig(BrokerConfig.of(Map.of(
-                "metadata.log.dir",
-                "/elsewhere",
-                "highwater.transaction.flush.enable", // so that an append is committed when it returns
-                "false",
-                "log.dirs",
-                Stream.of(paths).map(Path::toString).collect(Collectors.joining(",")),
-                "remote.log.storage.system.enable",
-                Boolean.toString(remote != RemoteLogs.NONE),
-                "process.roles",
-                "broker,controller",
-                "node.id",
-                "1",
-                "controller.listener.names",
-                "CONTROLLER",
-                "listeners",
-                "PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0",
-                "controller.quorum.bootstrap.servers",
-                "127.0.0.1:9093")));
+        config = new LiveConfig(
+                BrokerConfig.of(Map.of(
+                        "metadata.log.dir",
+                        "/elsewhere",
+                        "highwater.transaction.flush.enable", // so that an append is committed when it returns
+                        "false",
+                        "log.dirs",
+                        Stream.of(paths).map(Path::toString).collect(Collectors.joining(",")),
+                        "remote.log.storage.system.enable",
+                        Boolean.toString(remote != RemoteLogs.NONE),
+                        "process.roles",
+                        "broker,controller",
+                        "node.id",
+                        "1",
+                        "controller.listener.names",
+                        "CONTROLLER",
+                        "listeners",
+                        "PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0",
+                        "controller.quorum.bootstrap.servers",
+                        "127.0.0.1:9093")),
+                Clock.SYSTEM);
         partitions = new Partitions(
                 config,
                 this::image,
@@ -480,7 +482,7 @@ public final class TestNode implements AutoCloseable, ControllerRequests, Partit
         volatile boolean readsAtOnce;
 
         Workers() {
-            super(2);
+            super(2, Long.MAX_VALUE, Clock.SYSTEM);
         }
 
         /** All but appends and reads near the end share two workers, which {@link #keepDiskBusy} can hold. */

@@ -11,6 +11,7 @@ import io.highwater.broker.config.LiveConfig;
 import io.highwater.broker.inspection.CertificateValidity;
 import io.highwater.broker.inspection.RefusedRenewal;
 import io.highwater.broker.time.SkippingClock;
+import io.highwater.scheduling.Clock;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -476,7 +477,7 @@ class CertificatesTest {
 
     @Test
     void anotherFileIsShownOnlyWhenItIsInUse() {
-        LiveConfig live = new LiveConfig(config(broker.pem()));
+        LiveConfig live = new LiveConfig(config(broker.pem()), Clock.SYSTEM);
         certificates.follow(live);
         CompletableFuture<Map<String, String>> shownDuringChange = new CompletableFuture<>();
         certificates.onChange(

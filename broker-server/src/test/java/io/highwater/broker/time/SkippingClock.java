@@ -13,6 +13,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.Condition;
 
 /**
  * The machine's time, of which a test can skip parts; for code with threads and sockets. The test sets timeouts that no
@@ -21,6 +22,9 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class SkippingClock implements Clock {
     /** Longer than any test. */
     public static final long HOUR_MS = 3_600_000;
+
+    /** A thread that waits by itself looks at this clock so often. */
+    private static final long NOTICED_WITHIN_MS = 20;
 
     private final AtomicLong skippedMs = new AtomicLong();
     private final Queue<Timer> timers = new ConcurrentLinkedQueue<>();
@@ -48,6 +52,18 @@ public final class SkippingClock implements Clock {
         timers.add(new Timer(executor, once, unit.toMillis(delay), nanos() + unit.toNanos(delay)));
         var unused = executor.schedule(once, delay, unit);
         return once;
+    }
+
+    @Override
+    public void sleep(long ms) throws InterruptedException {
+        for (long endMs = monotonicMs() + ms; monotonicMs() < endMs; ) {
+            Thread.sleep(Math.clamp(endMs - monotonicMs(), 0, NOTICED_WITHIN_MS));
+        }
+    }
+
+    @Override
+    public void awaitSignal(Condition condition, long nanos) throws InterruptedException {
+        condition.awaitNanos(Math.min(nanos, TimeUnit.MILLISECONDS.toNanos(NOTICED_WITHIN_MS)));
     }
 
     /** How many timers have been set with this delay, including those that have ended. */

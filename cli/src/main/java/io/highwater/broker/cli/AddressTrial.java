@@ -4,6 +4,7 @@ import io.highwater.broker.cli.client.BrokerConnections;
 import io.highwater.broker.cli.client.ClusterConnection;
 import io.highwater.broker.inspection.Cause;
 import io.highwater.coordination.history.Phrases;
+import io.highwater.scheduling.Clock;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -63,7 +64,7 @@ final class AddressTrial {
     }
 
     private static @Nullable Fault identify(Node broker, String clusterId, Map<String, ?> client) {
-        long startNanos = System.nanoTime();
+        long startNanos = Clock.SYSTEM.nanos();
         try (BrokerConnections connections = open(client)) {
             String found = connections.metadata(broker).clusterId();
             if (found != null && !found.equals(clusterId)) {
@@ -81,7 +82,7 @@ final class AddressTrial {
             return new Fault(Cause.ADDRESS_UNREACHABLE, "the TLS handshake there fails (" + cause.getMessage() + ")");
         } catch (IOException e) {
             // A broker that is only slow, or has no room for a connection, has its own findings.
-            return System.nanoTime() - startNanos >= TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS)
+            return Clock.SYSTEM.nanos() - startNanos >= TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS)
                     ? null
                     : new Fault(
                             Cause.ADDRESS_UNREACHABLE, "what listens there closes the connection without an answer");

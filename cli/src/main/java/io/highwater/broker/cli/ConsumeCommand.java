@@ -6,6 +6,7 @@ import io.highwater.broker.cli.records.LineDecoder;
 import io.highwater.broker.cli.records.ReadRange;
 import io.highwater.broker.time.TimeReader;
 import io.highwater.console.schema.RegistrySettings;
+import io.highwater.scheduling.Clock;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.HashSet;
@@ -122,7 +123,7 @@ final class ConsumeCommand extends RecordsCommand {
             return switch (text) {
                 case "start", "beginning", "earliest" -> Instant.MIN;
                 case "end", "latest" -> Instant.MAX;
-                default -> reading.apply(new TimeReader(null, Instant.now()), text);
+                default -> reading.apply(new TimeReader(null, Clock.SYSTEM.now()), text);
             };
         } catch (DateTimeException e) {
             throw new WrongUsageException(option + ": \"" + text + "\" " + e.getMessage()

@@ -1,6 +1,7 @@
 package io.highwater.broker.cli;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
+import io.highwater.scheduling.Clock;
 import io.highwater.scheduling.Repeater;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
@@ -48,7 +49,7 @@ final class HeapShrinking {
                 Runtime.getRuntime()::totalMemory,
                 HeapShrinking::pausedMsOfProcess,
                 HeapShrinking::collectConcurrently);
-        new Repeater("highwater-heap", shrinking::onTick, () -> {}).start();
+        new Repeater("highwater-heap", shrinking::onTick, () -> {}, Clock.SYSTEM).start();
     }
 
     /** Returns the time until the next call. May wait for a collection. */

@@ -9,9 +9,9 @@ import io.highwater.broker.cli.doctor.TieredStoreCheck;
 import io.highwater.broker.cli.doctor.UpgradeNotes;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.controlplane.format.InitialVoters;
+import io.highwater.scheduling.Clock;
 import java.io.PrintStream;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,7 +37,7 @@ final class NodeDoctor {
         StartChecks.Report report = StartChecks.report(config, formats, voters);
         List<String> findings = report.problems();
         config.warnings().forEach(warning -> out.println("warning: " + warning));
-        SecurityWarnings.of(config, Instant.now()).forEach(warning -> out.println("warning: " + warning));
+        SecurityWarnings.of(config, Clock.SYSTEM.now()).forEach(warning -> out.println("warning: " + warning));
         UpgradeNotes.of(config).forEach(note -> out.println("note: before an upgrade from 0.9: " + note));
         RootWarning.of(file, config.logDirs()).ifPresent(out::println);
         if (opensJmxWithoutLogin(System.getenv())) {

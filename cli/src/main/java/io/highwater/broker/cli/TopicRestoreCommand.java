@@ -6,6 +6,7 @@ import io.highwater.broker.cli.client.InternalTopics;
 import io.highwater.broker.cli.restore.TopicRestore;
 import io.highwater.broker.cli.restore.TopicRestoreRequest;
 import io.highwater.broker.time.TimeReader;
+import io.highwater.scheduling.Clock;
 import java.io.IOException;
 import java.time.DateTimeException;
 import java.time.Duration;
@@ -80,7 +81,7 @@ final class TopicRestoreCommand extends StoreCommand {
 
     private static Instant timeOf(String text) throws WrongUsageException {
         try {
-            return new TimeReader(null, Instant.now()).end(text);
+            return new TimeReader(null, Clock.SYSTEM.now()).end(text);
         } catch (DateTimeException e) {
             throw new WrongUsageException("--until: \"" + text + "\" " + e.getMessage());
         }

@@ -3,6 +3,7 @@ package io.highwater.broker.cli;
 import io.highwater.broker.boot.Broker;
 import io.highwater.broker.boot.StopRequest;
 import io.highwater.broker.cli.image.ImageSettings;
+import io.highwater.scheduling.Clock;
 import io.highwater.storage.dir.FileTree;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -70,9 +71,9 @@ final class TrainCommand extends Command {
                         new KafkaConsumer<>(common, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
             producer.send(new ProducerRecord<>("train", new byte[] {1})).get();
             consumer.subscribe(List.of("train"));
-            long deadline = System.nanoTime() + TIMEOUT.toNanos();
+            long deadline = Clock.SYSTEM.nanos() + TIMEOUT.toNanos();
             boolean read = false;
-            while (!read && System.nanoTime() < deadline) {
+            while (!read && Clock.SYSTEM.nanos() < deadline) {
                 read = !consumer.poll(Duration.ofMillis(200)).isEmpty();
             }
             consumer.commitSync();

@@ -6,7 +6,6 @@ import io.highwater.console.view.ClusterView;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 
 /** The streams of all open pages. Any thread. */
 public final class LiveStreams {
@@ -36,10 +35,7 @@ public final class LiveStreams {
         }
         ClientAccount client = ClientAccount.of(request);
         LiveStream stream = new LiveStream(
-                view,
-                wanted,
-                new EventStream(request.response(), client, thread),
-                () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+                view, wanted, new EventStream(request.response(), client, thread), thread.clock()::monotonicMs);
         open.put(stream, address);
         Runnable endTicks = thread.every(stream.periodMs(), stream::tick);
         client.whenGone(() -> {

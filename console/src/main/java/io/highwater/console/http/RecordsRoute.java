@@ -18,7 +18,6 @@ import io.highwater.console.records.ShownRecord;
 import io.highwater.console.view.ClusterReport;
 import io.highwater.console.view.Coverage;
 import io.highwater.controlplane.TopicView;
-import io.highwater.scheduling.Clock;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -58,7 +57,7 @@ public final class RecordsRoute implements HttpRoutes {
                                     .anyMatch(part -> part != null && part.cut())
                     ? List.of("The record is too large to be shown whole.")
                     : List.of();
-            return new One(record, Coverage.of(Clock.SYSTEM.wallMs(), gaps));
+            return new One(record, Coverage.of(node.clock().wallMs(), gaps));
         }
     }
 
@@ -99,7 +98,8 @@ public final class RecordsRoute implements HttpRoutes {
     private void search(HttpServerRequest request) throws BadRequestException {
         TopicView topic = topic(request);
         SearchCursor cursor = SearchParameters.cursor(request, topic);
-        RecordQuery query = SearchParameters.query(request, topic, cursor);
+        RecordQuery query =
+                SearchParameters.query(request, topic, cursor, node.clock().wallMs());
         answer(request, (searches, isGone) -> searches.step(topic, query, cursor, isGone));
     }
 

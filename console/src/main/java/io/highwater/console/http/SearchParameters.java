@@ -7,7 +7,6 @@ import io.highwater.console.records.RecordQuery;
 import io.highwater.console.records.RecordQuery.Origin;
 import io.highwater.console.records.SearchCursor;
 import io.highwater.controlplane.TopicView;
-import io.highwater.scheduling.Clock;
 import io.vertx.core.http.HttpServerRequest;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -50,7 +49,7 @@ final class SearchParameters {
     private SearchParameters() {}
 
     /** A time such as "10 min ago" means the same in all steps, because the cursor has the time of the first. */
-    static RecordQuery query(HttpServerRequest request, TopicView topic, @Nullable SearchCursor cursor)
+    static RecordQuery query(HttpServerRequest request, TopicView topic, @Nullable SearchCursor cursor, long nowMs)
             throws BadRequestException {
         int highest = topic.partitions().size() - 1;
         Matcher range = PARTITIONS.matcher(request.getParam("partitions", "0-" + highest));
@@ -75,7 +74,7 @@ final class SearchParameters {
                 && cursor.ranges().stream().anyMatch(each -> each.partition() < first || each.partition() > last)) {
             throw new BadRequestException(BAD_REQUEST, "the cursor is of a search in other partitions");
         }
-        long beganMs = cursor == null ? Clock.SYSTEM.wallMs() : cursor.beganMs();
+        long beganMs = cursor == null ? nowMs : cursor.beganMs();
         long at = at(request, origin, beganMs);
         var wanted = wanted(request, origin == Origin.TIME ? at : Long.MIN_VALUE, beganMs);
         return new RecordQuery(first, last, origin, at, wanted, limit, beganMs);

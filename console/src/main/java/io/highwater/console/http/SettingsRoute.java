@@ -10,7 +10,6 @@ import io.highwater.broker.observe.plugin.ConsoleContext;
 import io.highwater.console.view.Coverage;
 import io.highwater.console.view.Gaps;
 import io.highwater.controlplane.ClusterImage;
-import io.highwater.scheduling.Clock;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.Comparator;
 import java.util.List;
@@ -69,6 +68,8 @@ public final class SettingsRoute implements HttpRoutes {
                                 defaults.get(each.name())))
                         .sorted(Comparator.comparing(Entry::name))
                         .toList(),
-                new Gaps().metadata(node.controllerId().getAsInt()).at(Clock.SYSTEM.wallMs()));
+                new Gaps()
+                        .metadata(node.controllerId().getAsInt())
+                        .at(node.clock().wallMs()));
     }
 }

@@ -28,12 +28,13 @@ public final class WhyRoute implements HttpRoutes {
     private final Inquiry why;
     private final ClusterSteps steps;
     private final JsonAnswers answers;
-    private final Shared<WhyReport> cluster = new Shared<>();
+    private final Shared<WhyReport> cluster;
 
     /** Answers are made on {@code thread}. */
     public WhyRoute(Inquiry why, ClusterSteps steps, AnswerThread thread) {
         this.why = why;
         this.steps = steps;
+        this.cluster = new Shared<>(thread.clock());
         this.answers = new JsonAnswers(thread);
     }
 

@@ -17,7 +17,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -48,6 +47,7 @@ public final class RecordSearches implements AutoCloseable {
     private static final int UNAVAILABLE = 503;
 
     private final PeerRequests peers;
+    private final Clock clock;
     private final @Nullable SchemaRegistry registry;
 
     /** Only one request waits for schemas, because it keeps one of the few places of its route. */
@@ -61,7 +61,8 @@ public final class RecordSearches implements AutoCloseable {
     private final KnownMarkers markers = new KnownMarkers();
 
     /** Starts no thread yet. The responses of {@code peers} are limited to {@link #maxBatchBytes}. */
-    public RecordSearches(PeerRequests peers, @Nullable SchemaRegistry registry) {
+    public RecordSearches(PeerRequests peers, @Nullable SchemaRegistry registry, Clock clock) {
+        this.clock = clock;
         this.registry = registry;
         this.peers = peers;
         this.sender = new SingleRequests(peers::send);
@@ -82,7 +83,7 @@ public final class RecordSearches implements AutoCloseable {
             TopicView topic, RecordQuery query, @Nullable SearchCursor cursor, BooleanSupplier isGone) {
         return decoding(topic, query.beganMs(), isGone, MAX_SCHEMA_WAITS, (decoder, isLate) -> {
             var step = new SearchStep(sender, topic, query, cursor, PREVIEW, decoder);
-            long wallMs = Clock.SYSTEM.wallMs();
+            long wallMs = clock.wallMs();
             var unused = step.run(markers, isLate);
             return step.report(wallMs);
         });
@@ -92,7 +93,7 @@ public final class RecordSearches implements AutoCloseable {
     public CompletionStage<ShownRecord> record(TopicView topic, int partition, long offset, BooleanSupplier isGone) {
         return decoding(
                 topic,
-                Clock.SYSTEM.wallMs(),
+                clock.wallMs(),
                 isGone,
                 MAX_SCHEMA_WAITS,
                 (decoder, isLate) -> ShownRecord.of(
@@ -160,7 +161,7 @@ public final class RecordSearches implements AutoCloseable {
             int waitsLeft,
             BiFunction<@Nullable RecordDecoder, BooleanSupplier, T> work) {
         RecordDecoder decoder =
-                registry == null ? null : new RecordDecoder(registry, topic.name(), Clock.SYSTEM.wallMs() - beganMs);
+                registry == null ? null : new RecordDecoder(registry, topic.name(), clock.wallMs() - beganMs);
         CompletionStage<T> result = submit(isGone, isLate -> work.apply(decoder, isLate));
         if (decoder == null || waitsLeft == 0) {
             return result;
@@ -174,9 +175,7 @@ public final class RecordSearches implements AutoCloseable {
         if (decoder.misses() == 0 || !schemaWait.tryAcquire()) {
             return CompletableFuture.completedFuture(false);
         }
-        return decoder.lookups()
-                .thenApply(done -> true)
-                .completeOnTimeout(false, SCHEMA_WAIT_MS, TimeUnit.MILLISECONDS)
+        return clock.completeOnTimeout(decoder.lookups().thenApply(done -> true), false, SCHEMA_WAIT_MS)
                 .whenComplete((hasThem, failure) -> schemaWait.release());
     }
 
@@ -184,8 +183,8 @@ public final class RecordSearches implements AutoCloseable {
         try {
             return CompletableFuture.supplyAsync(
                     () -> {
-                        long deadlineMs = Clock.SYSTEM.monotonicMs() + STEP_MS;
-                        return work.apply(() -> isGone.getAsBoolean() || Clock.SYSTEM.monotonicMs() >= deadlineMs);
+                        long deadlineMs = clock.monotonicMs() + STEP_MS;
+                        return work.apply(() -> isGone.getAsBoolean() || clock.monotonicMs() >= deadlineMs);
                     },
                     thread);
         } catch (RejectedExecutionException e) {

@@ -30,6 +30,7 @@ public final class ClusterSteps {
     private static final Set<Cause> EFFECTS = Set.of(Cause.LINK_BROKEN, Cause.WRITES_WAIT);
 
     private final int nodeId;
+    private final Clock clock;
     private final @Nullable StepMode own;
     private final Supplier<ClusterImage> image;
     private final BiFunction<BrokerView, StepCommand, CompletionStage<@Nullable StepState>> others;
@@ -47,7 +48,9 @@ public final class ClusterSteps {
             @Nullable StepMode own,
             Supplier<ClusterImage> image,
             BiFunction<BrokerView, StepCommand, CompletionStage<@Nullable StepState>> others,
-            Executor merging) {
+            Executor merging,
+            Clock clock) {
+        this.clock = clock;
         this.nodeId = nodeId;
         this.own = own;
         this.image = image;
@@ -70,7 +73,7 @@ public final class ClusterSteps {
      * does not answer: it may have done it, or not.
      */
     public CompletionStage<@Nullable StepReport> on(StepCommand command, int leader) {
-        long askedMs = Clock.SYSTEM.wallMs();
+        long askedMs = clock.wallMs();
         Map<Integer, CompletionStage<@Nullable StepState>> asked = new HashMap<>();
         for (BrokerView broker : image.get().brokers()) {
             if (broker.id() != nodeId) {

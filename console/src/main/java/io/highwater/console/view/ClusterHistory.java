@@ -5,7 +5,6 @@ import io.highwater.broker.observe.history.HistoryQuery;
 import io.highwater.broker.observe.status.BrokerStatus;
 import io.highwater.controlplane.BrokerView;
 import io.highwater.controlplane.ClusterImage;
-import io.highwater.scheduling.Clock;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -20,7 +19,7 @@ public final class ClusterHistory {
     private final Others others;
     private final Supplier<ClusterImage> image;
     private final Executor merging;
-    private final Shared<HistoryReport> cluster = new Shared<>();
+    private final Shared<HistoryReport> cluster;
 
     /** The other brokers. */
     @FunctionalInterface
@@ -32,6 +31,7 @@ public final class ClusterHistory {
     /** Asks nothing yet. */
     public ClusterHistory(BrokerStatus self, Others others, Supplier<ClusterImage> image, Executor merging) {
         this.self = self;
+        this.cluster = new Shared<>(self.clock());
         this.others = others;
         this.image = image;
         this.merging = merging;
@@ -43,7 +43,7 @@ public final class ClusterHistory {
     }
 
     private CompletionStage<HistoryReport> ask(HistoryQuery query) {
-        long askedWallMs = Clock.SYSTEM.wallMs();
+        long askedWallMs = self.clock().wallMs();
         Map<Integer, CompletionStage<@Nullable ReceivedHistory>> asked = new HashMap<>();
         for (BrokerView broker : image.get().brokers()) {
             CompletionStage<@Nullable BrokerHistory> answer = broker.id() == self.nodeId()
@@ -51,8 +51,9 @@ public final class ClusterHistory {
                     : others.history(broker, query);
             asked.put(
                     broker.id(),
-                    answer.thenApply(
-                            history -> history == null ? null : new ReceivedHistory(history, Clock.SYSTEM.wallMs())));
+                    answer.thenApply(history -> history == null
+                            ? null
+                            : new ReceivedHistory(history, self.clock().wallMs())));
         }
         return BrokerAnswers.all(asked, merging)
                 .thenApply(answers -> HistoryMerge.merge(query, answers, asked.keySet(), askedWallMs));

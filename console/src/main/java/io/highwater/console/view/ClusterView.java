@@ -38,7 +38,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -64,19 +63,15 @@ public final class ClusterView {
     private final TopicSettings settings;
     private final LongSupplier wallClockMs;
     private final Executor merging;
-    private final Shared<Covered<GroupsReport>> groups = new Shared<>(
-            System::nanoTime,
-            all -> all.body().groups().stream().mapToInt(GroupMerge::entriesOf).sum());
-    private final Shared<Covered<TransactionsReport>> transactions = new Shared<>();
-    private final Shared<Covered<UsageReport>> usage =
-            new Shared<>(System::nanoTime, all -> all.body().topics().size());
-    private final Shared<Covered<LintReport>> lint =
-            new Shared<>(System::nanoTime, all -> all.body().findings().size());
+    private final Shared<Covered<GroupsReport>> groups;
+    private final Shared<Covered<TransactionsReport>> transactions;
+    private final Shared<Covered<UsageReport>> usage;
+    private final Shared<Covered<LintReport>> lint;
     private final SelectionCache<List<TopicState>> selectedTopics = new SelectionCache<>();
     private final SelectionCache<CompletionStage<Covered<GroupsReport>>> selectedGroups = new SelectionCache<>();
     private final UsageMeter meter = new UsageMeter();
     private final SummaryCache summaries = new SummaryCache();
-    private final RecentReports reports = new RecentReports(this::reportsOn);
+    private final RecentReports reports;
 
     /**
      * Asks nothing yet.
@@ -100,6 +95,17 @@ public final class ClusterView {
         this.settings = settings;
         this.wallClockMs = wallClockMs;
         this.merging = merging;
+        this.groups = new Shared<>(
+                self.clock()::nanos,
+                all -> all.body().groups().stream()
+                        .mapToInt(GroupMerge::entriesOf)
+                        .sum());
+        this.transactions = new Shared<>(self.clock());
+        this.usage =
+                new Shared<>(self.clock()::nanos, all -> all.body().topics().size());
+        this.lint =
+                new Shared<>(self.clock()::nanos, all -> all.body().findings().size());
+        this.reports = new RecentReports(this::reportsOn, self.clock());
     }
 
     /** All brokers, the totals of all topics, and the selected topics. */
@@ -333,7 +339,12 @@ public final class ClusterView {
         for (int id : brokers) {
             asked.put(
                     id,
-                    new GroupPages(request -> ask(now, id, request), names, brokers.size(), System::nanoTime, merging)
+                    new GroupPages(
+                                    request -> ask(now, id, request),
+                                    names,
+                                    brokers.size(),
+                                    self.clock()::nanos,
+                                    merging)
                             .read()
                             .thenApply(read -> read));
         }
@@ -487,7 +498,7 @@ public final class ClusterView {
         if (id == self.nodeId()) {
             CompletableFuture<@Nullable InspectionResponse> own =
                     self.answer(request).toCompletableFuture().thenApply(answer -> answer);
-            return own.completeOnTimeout(null, OWN_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+            return self.clock().completeOnTimeout(own, null, OWN_TIMEOUT_MS);
         }
         BrokerView broker = now.broker(id);
         if (broker == null || !isAsked(broker)) {

@@ -1,5 +1,6 @@
 package io.highwater.console.view;
 
+import io.highwater.scheduling.Clock;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -21,8 +22,8 @@ public final class Shared<T> {
     private @Nullable Asked last;
 
     /** Has no answer yet. */
-    public Shared() {
-        this(System::nanoTime, answer -> 0);
+    public Shared(Clock clock) {
+        this(clock::nanos, answer -> 0);
     }
 
     /** @param entries how many topics, groups or offsets an answer has */

@@ -1,6 +1,7 @@
 package io.highwater.console.view;
 
 import io.highwater.controlplane.ClusterImage;
+import io.highwater.scheduling.Stopwatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,7 @@ final class SummaryCache {
     /** Never older, whatever it costs: a broker's state and what is under-replicated are news. */
     private static final long MOST_STALE_NANOS = 2_000_000_000;
 
+    private final Stopwatch age = new Stopwatch();
     private @Nullable Made last;
 
     private record Made(
@@ -34,7 +36,7 @@ final class SummaryCache {
     synchronized Aged get(
             ClusterImage image, int controller, ClusterSummary.Late late, Supplier<ClusterReport> making) {
         Made made = last;
-        long startNanos = System.nanoTime();
+        long startNanos = age.elapsedNanos();
         if (made != null) {
             boolean same = made.image == image && made.controller == controller && made.late.equals(late);
             if (same || startNanos - made.atNanos < Math.min(made.costNanos * SHARE, MOST_STALE_NANOS)) {
@@ -42,7 +44,7 @@ final class SummaryCache {
             }
         }
         ClusterReport report = making.get();
-        long endNanos = System.nanoTime();
+        long endNanos = age.elapsedNanos();
         last = new Made(image, controller, late, report, endNanos, endNanos - startNanos);
         return new Aged(report, 0);
     }

@@ -21,6 +21,7 @@ import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.controlplane.QuorumState;
 import io.highwater.controlplane.TopicView;
+import io.highwater.scheduling.Clock;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -33,7 +34,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -52,6 +52,7 @@ final class GroupSurvey {
     private static final long OWN_TIMEOUT_MS = 10_000;
 
     private final int self;
+    private final Clock clock;
     private final Function<InspectionRequest, CompletionStage<InspectionResponse>> here;
     private final Peers peers;
     private final LongSupplier wallClockMs;
@@ -74,7 +75,9 @@ final class GroupSurvey {
             Function<InspectionRequest, CompletionStage<InspectionResponse>> here,
             Peers peers,
             LongSupplier wallClockMs,
-            Executor merging) {
+            Executor merging,
+            Clock clock) {
+        this.clock = clock;
         this.self = self;
         this.here = here;
         this.peers = peers;
@@ -268,7 +271,7 @@ final class GroupSurvey {
             if (id == self) {
                 CompletableFuture<@Nullable InspectionResponse> answer = new CompletableFuture<>();
                 var unused = here.apply(request).thenAccept(answer::complete);
-                return answer.completeOnTimeout(null, OWN_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+                return clock.completeOnTimeout(answer, null, OWN_TIMEOUT_MS);
             }
             BrokerView broker = image.broker(id);
             return broker == null || !canBeAsked(id)

@@ -38,7 +38,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -385,14 +384,14 @@ final class InquiryRun {
         CompletableFuture<@Nullable InspectionResponse> answer = new CompletableFuture<>();
         if (id == self) {
             var unused = inquiry.self().answer(request).thenAccept(answer::complete);
-            return answer.completeOnTimeout(null, Math.min(waitMs, OWN_TIMEOUT_MS), TimeUnit.MILLISECONDS);
+            return inquiry.self().clock().completeOnTimeout(answer, null, Math.min(waitMs, OWN_TIMEOUT_MS));
         }
         BrokerView broker = image.broker(id);
         if (broker == null || !broker.endpoints().containsKey(BrokerConfig.HTTP_LISTENER)) {
             return CompletableFuture.completedFuture(null);
         }
         var unused = inquiry.peers().askPatiently(broker, request).thenAccept(answer::complete);
-        return answer.completeOnTimeout(null, waitMs, TimeUnit.MILLISECONDS);
+        return inquiry.self().clock().completeOnTimeout(answer, null, waitMs);
     }
 
     private void onSilence(int id) {

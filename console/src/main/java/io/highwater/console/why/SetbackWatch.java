@@ -46,7 +46,8 @@ public final class SetbackWatch {
                 inquiry.self()::answer,
                 inquiry.peers(),
                 inquiry.wallClockMs(),
-                inquiry.merging());
+                inquiry.merging(),
+                inquiry.self().clock());
         this.groups = groups;
     }
 

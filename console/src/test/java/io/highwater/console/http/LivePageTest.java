@@ -8,6 +8,7 @@ import io.highwater.broker.metrics.Metrics;
 import io.highwater.broker.observe.http.AnswerThread;
 import io.highwater.broker.observe.http.HttpEndpoint;
 import io.highwater.broker.observe.http.HttpSecurity;
+import io.highwater.scheduling.Clock;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.net.URI;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 class LivePageTest {
     private final Vertx vertx = Vertx.vertx();
-    private final AnswerThread thread = new AnswerThread();
+    private final AnswerThread thread = new AnswerThread(Clock.SYSTEM);
     private final HttpEndpoint endpoint = new HttpEndpoint(
             vertx,
             new Metrics(1, Dialects.of(List.of())),
@@ -30,7 +31,7 @@ class LivePageTest {
             HttpSecurity.NONE,
             null,
             List.of(new LivePage(thread)),
-            MemoryBudget.ofProcess());
+            MemoryBudget.ofProcess(Clock.SYSTEM));
     private final int port = wait(endpoint.start(vertx.getOrCreateContext(), "127.0.0.1", 0));
 
     @AfterEach

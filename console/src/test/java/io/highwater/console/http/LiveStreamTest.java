@@ -16,6 +16,7 @@ import io.highwater.console.view.EventCursor;
 import io.highwater.console.view.Selection;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.ImageBuilder;
+import io.highwater.scheduling.Clock;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +35,7 @@ class LiveStreamTest {
     private boolean imageFails;
 
     private final ClusterView view = new ClusterView(
-            new BrokerStatus(1, "cluster", journal, new IsrHistory(() -> 5)),
+            new BrokerStatus(1, "cluster", journal, new IsrHistory(() -> 5), Clock.SYSTEM),
             (broker, question) -> CompletableFuture.completedFuture(null),
             this::currentImage,
             () -> 1,

@@ -25,6 +25,7 @@ import io.highwater.controlplane.ImageBuilder;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.controlplane.TopicView;
 import io.highwater.replication.FollowerView;
+import io.highwater.scheduling.Clock;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -265,7 +266,7 @@ class ClusterViewTest {
 
     private ClusterView viewOf(ClusterImage cluster) {
         return new ClusterView(
-                new BrokerStatus(1, "cluster", new Journal(() -> 5), new IsrHistory(() -> 5)),
+                new BrokerStatus(1, "cluster", new Journal(() -> 5), new IsrHistory(() -> 5), Clock.SYSTEM),
                 this::ask,
                 () -> cluster,
                 () -> 1,

@@ -23,6 +23,7 @@ import io.highwater.broker.inspection.journal.MissedRead;
 import io.highwater.broker.inspection.journal.OffsetAnswer;
 import io.highwater.controlplane.ImageBuilder;
 import io.highwater.controlplane.TopicView;
+import io.highwater.scheduling.Clock;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -66,7 +67,8 @@ class GroupSurveyTest {
                         silent.contains(broker.id()) ? null : answer(broker.id(), request));
             },
             () -> NOW_MS,
-            Runnable::run);
+            Runnable::run,
+            Clock.SYSTEM);
 
     @ParameterizedTest
     @ValueSource(ints = {4, 10, 20, 100})

@@ -1,13 +1,12 @@
 package io.highwater.controlplane.controller;
 
+import io.highwater.scheduling.Clock;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
@@ -36,7 +35,7 @@ final class BlockedElections implements MetadataPublisher {
     private static final int MAX_ELECTIONS = 1_000;
 
     /** The metadata show the result of an election by then, or the election is repeated. */
-    private static final Executor AFTER_PAUSE = CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Runnable::run);
+    private static final Executor AFTER_PAUSE = Clock.SYSTEM.delayed(1_000);
 
     private final int nodeId;
     private final Function<List<TopicPartition>, CompletionStage<Void>> election;

@@ -7,6 +7,7 @@ import io.highwater.controlplane.quota.QuotaCallback;
 import io.highwater.controlplane.quota.QuotaKind;
 import io.highwater.controlplane.quota.QuotaLimit;
 import io.highwater.controlplane.quota.QuotaOwner;
+import io.highwater.scheduling.Clock;
 import io.highwater.scheduling.RateBucket;
 import java.time.Duration;
 import java.util.Set;
@@ -71,7 +72,7 @@ final class MutationQuotas {
                     .expireAfterAccess(MAX_IDLE)
                     .build();
         }
-        long nowNanos = System.nanoTime();
+        long nowNanos = Clock.SYSTEM.nanos();
         RateBucket bucket =
                 buckets.get(limit.owner(), added -> new RateBucket(limit.perSecond(), burstSeconds, nowNanos));
         bucket.limit(limit.perSecond(), nowNanos);
@@ -84,7 +85,7 @@ final class MutationQuotas {
         private final boolean strict;
 
         /** Until when the client must wait, {@link System#nanoTime()}. */
-        private volatile long waitUntilNanos = System.nanoTime();
+        private volatile long waitUntilNanos = Clock.SYSTEM.nanos();
 
         private Use(@Nullable RateBucket bucket, boolean strict) {
             this.bucket = bucket;
@@ -97,7 +98,7 @@ final class MutationQuotas {
             if (bucket == null) {
                 return;
             }
-            long nowNanos = System.nanoTime();
+            long nowNanos = Clock.SYSTEM.nanos();
             long waitNanos = strict ? bucket.takeUnlessInDebt(partitions, nowNanos) : bucket.take(partitions, nowNanos);
             waitUntilNanos = nowNanos + waitNanos;
             if (strict && waitNanos > 0) {
@@ -108,7 +109,7 @@ final class MutationQuotas {
 
         /** How long the client must wait before its next request; 0 if it has kept to its quota. */
         int throttleTimeMs() {
-            long leftNanos = waitUntilNanos - System.nanoTime();
+            long leftNanos = waitUntilNanos - Clock.SYSTEM.nanos();
             return (int) Math.min(Integer.MAX_VALUE, Math.max(0, TimeUnit.NANOSECONDS.toMillis(leftNanos + MS - 1)));
         }
     }

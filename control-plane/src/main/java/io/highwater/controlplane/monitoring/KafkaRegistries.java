@@ -8,6 +8,7 @@ import com.yammer.metrics.core.MetricsRegistryListener;
 import com.yammer.metrics.core.YammerViews;
 import io.highwater.controlplane.NodeIdentity;
 import io.highwater.controlplane.access.PluginFailure;
+import io.highwater.scheduling.Clock;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Reconfigurable;
@@ -72,7 +73,7 @@ public final class KafkaRegistries {
                     }
                 });
         String id = Integer.toString(identity.nodeId());
-        AppInfoParser.registerAppInfo(NAMESPACE, id, newer, System.currentTimeMillis());
+        AppInfoParser.registerAppInfo(NAMESPACE, id, newer, Clock.SYSTEM.wallMs());
         return () -> {
             AppInfoParser.unregisterAppInfo(NAMESPACE, id, newer);
             ofControlPlane.removeListener(mirror);

@@ -2,6 +2,7 @@ package io.highwater.controlplane.quorum;
 
 import io.highwater.controlplane.ControlPlaneException;
 import io.highwater.scheduling.Backoff;
+import io.highwater.scheduling.Clock;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -123,11 +124,11 @@ public final class ControllerChannel implements AutoCloseable {
         Question(ApiMessage request, long timeoutMs) {
             this.request = request;
             this.bounded = timeoutMs != NO_DEADLINE_MS;
-            this.deadlineNanos = bounded ? System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs) : 0;
+            this.deadlineNanos = bounded ? Clock.SYSTEM.nanos() + TimeUnit.MILLISECONDS.toNanos(timeoutMs) : 0;
         }
 
         private boolean expired() {
-            return bounded && System.nanoTime() - deadlineNanos >= 0;
+            return bounded && Clock.SYSTEM.nanos() - deadlineNanos >= 0;
         }
 
         void attemptElsewhere() {

@@ -9,6 +9,7 @@ import io.highwater.controlplane.NodeSettings;
 import io.highwater.controlplane.QuorumState;
 import io.highwater.controlplane.SteadyTime;
 import io.highwater.controlplane.UnlistedControllers;
+import io.highwater.scheduling.Clock;
 import io.highwater.scheduling.Threads;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -97,7 +98,7 @@ public final class QuorumNode {
     private final Optional<OwnController> own;
     private final CountDownLatch stopped = new CountDownLatch(1);
     private volatile boolean started;
-    private volatile long polledAtNanos = System.nanoTime();
+    private volatile long polledAtNanos = Clock.SYSTEM.nanos();
     private volatile boolean ignoresStaticVoters;
 
     /** Whether the warning of {@link UnlistedControllers} may still become due. Owned by the quorum's thread. */
@@ -281,7 +282,7 @@ public final class QuorumNode {
                 warnOfUnlistedVoters();
                 electionTimeouts.onState(leader());
                 client.poll();
-                polledAtNanos = System.nanoTime();
+                polledAtNanos = Clock.SYSTEM.nanos();
                 if (leader().isLeader(settings.nodeId())) {
                     catchUp.onHighWatermark(highWatermark().orElse(-1), polledAtNanos);
                 }
@@ -333,17 +334,17 @@ public final class QuorumNode {
         if (leadsMajority()) {
             return appliedOffset >= 0 ? null : "it is reading the metadata log";
         }
-        return catchUp.whyBehind(appliedOffset, System.nanoTime());
+        return catchUp.whyBehind(appliedOffset, Clock.SYSTEM.nanos());
     }
 
     /** See {@link CatchUp#msSinceUpToDate}. The only voter may sleep until its next NoOp record, which does not count. */
     public long msSinceUpToDate(long appliedOffset) {
-        return catchUp.msSinceUpToDate(appliedOffset, System.nanoTime() - (isOnlyVoter() ? maxIdleNanos : 0));
+        return catchUp.msSinceUpToDate(appliedOffset, Clock.SYSTEM.nanos() - (isOnlyVoter() ? maxIdleNanos : 0));
     }
 
     /** Unlike {@link #leader}, not a controller that has gone. See {@link QuorumState#activeController}. */
     public int activeController() {
-        return leadsMajority() ? settings.nodeId() : catchUp.recentLeader(System.nanoTime());
+        return leadsMajority() ? settings.nodeId() : catchUp.recentLeader(Clock.SYSTEM.nanos());
     }
 
     /** A leader has no high watermark before a majority follows it, nor after it has resigned for the lack of one. */
@@ -371,7 +372,7 @@ public final class QuorumNode {
 
     /** Whether its thread has learned nothing for a while, as when the metadata log hangs. Then {@link #leader} may be old. */
     boolean isStuck() {
-        return System.nanoTime() - polledAtNanos > STUCK_AFTER_NANOS;
+        return Clock.SYSTEM.nanos() - polledAtNanos > STUCK_AFTER_NANOS;
     }
 
     /** The active controller and its address, if both are known. */

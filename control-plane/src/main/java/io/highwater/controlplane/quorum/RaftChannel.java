@@ -1,6 +1,7 @@
 package io.highwater.controlplane.quorum;
 
 import io.highwater.controlplane.LeaderContact;
+import io.highwater.scheduling.Clock;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -134,9 +135,9 @@ public final class RaftChannel implements NetworkChannel {
                     if (response != null && response.data() instanceof FetchResponseData fetched) {
                         remember(leaderIn(fetched), fetched.nodeEndpoints());
                         if (isFromLeader(fetched)) {
-                            lastLeaderContact = new LeaderContact(peer.id(), System.nanoTime(), false);
+                            lastLeaderContact = new LeaderContact(peer.id(), Clock.SYSTEM.nanos(), false);
                             earlyElection.onFetched(peer);
-                            catchUp.onFetched(peer.id(), highWatermarkIn(fetched), System.nanoTime());
+                            catchUp.onFetched(peer.id(), highWatermarkIn(fetched), Clock.SYSTEM.nanos());
                         }
                     } else if (failure != null) {
                         noteEnd(peer);

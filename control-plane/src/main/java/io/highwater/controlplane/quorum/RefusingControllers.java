@@ -3,6 +3,7 @@ package io.highwater.controlplane.quorum;
 import io.highwater.controlplane.Hosts;
 import io.highwater.controlplane.access.NodeRights;
 import io.highwater.controlplane.access.RefusalLines;
+import io.highwater.scheduling.Clock;
 import java.util.Optional;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.AuthenticationException;
@@ -18,7 +19,7 @@ import org.slf4j.LoggerFactory;
 final class RefusingControllers {
     private static final Logger LOG = LoggerFactory.getLogger(RefusingControllers.class);
 
-    private final RefusalLines lines = new RefusalLines(System::nanoTime);
+    private final RefusalLines lines = new RefusalLines(Clock.SYSTEM::nanos);
     private volatile @Nullable String last;
 
     /** Whether this is how a controller without ACLs answers in the quorum. The protocol has no error for that. */

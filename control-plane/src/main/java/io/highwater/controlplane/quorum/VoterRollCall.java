@@ -1,11 +1,11 @@
 package io.highwater.controlplane.quorum;
 
 import io.highwater.controlplane.QuorumState;
+import io.highwater.scheduling.Clock;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
 import org.apache.kafka.common.protocol.Errors;
@@ -45,13 +45,15 @@ public final class VoterRollCall implements AutoCloseable {
         if (id == quorum.nodeId() || voter.isEmpty()) {
             return CompletableFuture.completedFuture(new QuorumState.Voter(id, id == quorum.nodeId()));
         }
-        return client.send(voter.get(), MessageRequest.of(QuorumInquiry.emptyFetch(clusterId, 0)))
-                .handle((response, failure) -> new QuorumState.Voter(
-                        id,
-                        response != null && !response.errorCounts().containsKey(Errors.INCONSISTENT_CLUSTER_ID),
-                        failure instanceof SaslAuthenticationException))
-                .toCompletableFuture()
-                .completeOnTimeout(new QuorumState.Voter(id, false), ANSWER_MS, TimeUnit.MILLISECONDS);
+        return Clock.SYSTEM.completeOnTimeout(
+                client.send(voter.get(), MessageRequest.of(QuorumInquiry.emptyFetch(clusterId, 0)))
+                        .handle((response, failure) -> new QuorumState.Voter(
+                                id,
+                                response != null && !response.errorCounts().containsKey(Errors.INCONSISTENT_CLUSTER_ID),
+                                failure instanceof SaslAuthenticationException))
+                        .toCompletableFuture(),
+                new QuorumState.Voter(id, false),
+                ANSWER_MS);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.highwater.controlplane.quota;
 import io.highwater.controlplane.access.ClientRequest;
 import io.highwater.controlplane.access.PluginFailure;
 import io.highwater.controlplane.access.PluginThreads;
+import io.highwater.scheduling.Clock;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Set;
@@ -31,7 +32,7 @@ public final class QuotaCallback implements AutoCloseable {
 
     private final Plugin<ClientQuotaCallback> plugin;
     private final PluginThreads threads = new PluginThreads("quotas");
-    private long lastLineNanos = System.nanoTime() - MIN_NANOS_BETWEEN_LINES;
+    private long lastLineNanos = Clock.SYSTEM.nanos() - MIN_NANOS_BETWEEN_LINES;
 
     /** Configures the plugin. Its own metrics go into {@code metrics}. */
     public QuotaCallback(ClientQuotaCallback callback, Map<String, ?> settings, Metrics metrics, boolean isBroker) {
@@ -87,7 +88,7 @@ public final class QuotaCallback implements AutoCloseable {
     }
 
     private synchronized void log(Throwable failure) {
-        long nowNanos = System.nanoTime();
+        long nowNanos = Clock.SYSTEM.nanos();
         if (nowNanos - lastLineNanos >= MIN_NANOS_BETWEEN_LINES) {
             lastLineNanos = nowNanos;
             LOG.error(

@@ -6,6 +6,7 @@ import io.highwater.controlplane.access.Caller;
 import io.highwater.controlplane.access.ClientRequest;
 import io.highwater.controlplane.access.NodeRights;
 import io.highwater.controlplane.access.RefusalLines;
+import io.highwater.scheduling.Clock;
 import java.util.concurrent.Executor;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.AuthorizerNotReadyException;
@@ -24,7 +25,7 @@ final class RefusedNodes implements Authorizer {
     private final RefusalLines lines;
 
     RefusedNodes(Authorizer decisions) {
-        this(decisions, new RefusalLines(System::nanoTime));
+        this(decisions, new RefusalLines(Clock.SYSTEM::nanos));
     }
 
     private RefusedNodes(Authorizer decisions, RefusalLines lines) {

@@ -12,10 +12,10 @@ import io.highwater.controlplane.access.ErrorAnswers;
 import io.highwater.controlplane.quorum.ControlExecutor;
 import io.highwater.controlplane.quorum.ControllerChannel;
 import io.highwater.controlplane.quorum.StaticConfig;
+import io.highwater.scheduling.Clock;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -84,7 +84,7 @@ public final class BrokerRegistration {
     /** Starts. To be called once. The stage completes on the thread of {@link ControlExecutor}. */
     CompletionStage<Long> begin(long epochBefore) {
         previousBrokerEpoch = epochBefore;
-        startedAtNanos = System.nanoTime();
+        startedAtNanos = Clock.SYSTEM.nanos();
         send();
         return epoch;
     }
@@ -95,7 +95,7 @@ public final class BrokerRegistration {
     }
 
     private long sinceStartMs() {
-        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedAtNanos);
+        return Clock.SYSTEM.msSince(startedAtNanos);
     }
 
     private void send() {
@@ -235,7 +235,7 @@ public final class BrokerRegistration {
     }
 
     private void waitForStaleSession() {
-        if (staleSession.isOver(controllerEpoch.getAsInt(), System.nanoTime())) {
+        if (staleSession.isOver(controllerEpoch.getAsInt(), Clock.SYSTEM.nanos())) {
             refuse(
                     Reason.DUPLICATE_BROKER,
                     "another process is registered as broker " + settings.nodeId() + " and keeps its session alive");

@@ -9,6 +9,7 @@ import io.highwater.controlplane.SupportedFeatures;
 import io.highwater.controlplane.quorum.ControlExecutor;
 import io.highwater.controlplane.quorum.ControllerChannel;
 import io.highwater.controlplane.quorum.Faults;
+import io.highwater.scheduling.Clock;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -255,7 +256,7 @@ public final class BrokerSession implements BrokerLifecycle {
         for (int i = 0; i < renewed; i++) {
             renewals.remove(0).complete(null);
         }
-        received = new Received(List.copyOf(answer.unknownTaggedFields()), System.nanoTime());
+        received = new Received(List.copyOf(answer.unknownTaggedFields()), Clock.SYSTEM.nanos());
         acknowledgedDirectories.addAll(request.offlineLogDirs());
         boolean wasFenced = fenced;
         fenced = answer.isFenced();
@@ -392,7 +393,7 @@ public final class BrokerSession implements BrokerLifecycle {
     @Override
     public List<RawTaggedField> received() {
         Received last = received;
-        boolean isFresh = System.nanoTime() - last.atNanos()
+        boolean isFresh = Clock.SYSTEM.nanos() - last.atNanos()
                 <= TimeUnit.MILLISECONDS.toNanos(2L * heartbeatIntervalMs.getAsInt());
         return isFresh ? last.fields() : List.of();
     }

@@ -1,13 +1,12 @@
 package io.highwater.coordination.group;
 
 import io.highwater.coordination.runtime.StateRoom;
+import io.highwater.scheduling.Clock;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.StreamsInvalidTopologyException;
@@ -27,8 +26,7 @@ import org.apache.kafka.coordinator.group.api.streams.assignor.TopologyDescriber
  */
 final class BoundedAssignors {
     /** By then the records of an assignment are written, and so counted. No assignor learns of that. */
-    private static final Executor AFTER_THE_WRITE =
-            CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Runnable::run);
+    private static final Executor AFTER_THE_WRITE = Clock.SYSTEM.delayed(1_000);
 
     private final StateRoom room;
 

@@ -1,6 +1,7 @@
 package io.highwater.coordination.history;
 
 import io.highwater.coordination.runtime.StateTopic;
+import io.highwater.scheduling.Clock;
 import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.List;
@@ -57,7 +58,7 @@ public final class GroupHistory {
 
     /** Knows no group yet. */
     public GroupHistory(int nodeId) {
-        this(nodeId, () -> System.nanoTime() / 1_000_000, System::currentTimeMillis);
+        this(nodeId, Clock.SYSTEM::monotonicMs, Clock.SYSTEM::wallMs);
     }
 
     GroupHistory(int nodeId, LongSupplier monotonicMs, LongSupplier wallMs) {

@@ -1,5 +1,6 @@
 package io.highwater.coordination.runtime;
 
+import io.highwater.scheduling.Clock;
 import io.highwater.scheduling.ThreadPool;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -303,7 +304,7 @@ public abstract class Coordinator<E> implements AutoCloseable {
     /** Metadata thread. */
     private void start() {
         try {
-            long startNs = System.nanoTime();
+            long startNs = Clock.SYSTEM.nanos();
             TopicImage existing = unseenImage.topics().getTopic(stateTopic().name());
             int partitionCount = existing == null
                     ? stateTopic().partitions()
@@ -316,7 +317,7 @@ public abstract class Coordinator<E> implements AutoCloseable {
                 LOG.info(
                         "{} is up after {} ms; {} has {} partitions",
                         name,
-                        (System.nanoTime() - startNs) / 1_000_000,
+                        (Clock.SYSTEM.nanos() - startNs) / 1_000_000,
                         stateTopic().name(),
                         partitionCount);
             } else {

@@ -1,9 +1,9 @@
 package io.highwater.coordination.runtime;
 
+import io.highwater.scheduling.Clock;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
@@ -38,8 +38,7 @@ final class ElectionBarrier {
         if (open++ == 0) {
             int thisHold = ++hold;
             holding = true;
-            CompletableFuture.delayedExecutor(longestHoldMs, TimeUnit.MILLISECONDS, Runnable::run)
-                    .execute(() -> giveUp(thisHold));
+            Clock.SYSTEM.delayed(longestHoldMs).execute(() -> giveUp(thisHold));
         }
     }
 

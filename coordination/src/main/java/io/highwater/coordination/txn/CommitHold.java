@@ -1,7 +1,7 @@
 package io.highwater.coordination.txn;
 
+import io.highwater.scheduling.Clock;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Holds back one broker's decisions to commit. While all brokers do, and have finished the earlier ones, each
@@ -12,7 +12,7 @@ public final class CommitHold {
     private volatile boolean hasAdmittedCommit;
 
     CommitHold(long maxMs) {
-        var unused = ended.completeOnTimeout(null, maxMs, TimeUnit.MILLISECONDS);
+        var unused = Clock.SYSTEM.completeOnTimeout(ended, null, maxMs);
     }
 
     /** Ends the hold. Returns whether no commit has been decided since it began. */

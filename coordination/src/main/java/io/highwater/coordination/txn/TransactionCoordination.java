@@ -24,7 +24,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -321,8 +320,8 @@ public final class TransactionCoordination extends ShardCoordinator<TransactionS
     private CompletableFuture<Void> await(
             String id, Function<MarkerSender, CompletableFuture<Void>> event, long maxMs) {
         return this.<MarkerSender>read("AwaitEnd", id, TransactionShard::markers)
-                .thenCompose(
-                        markers -> event.apply(markers).copy().completeOnTimeout(null, maxMs, TimeUnit.MILLISECONDS))
+                .thenCompose(markers ->
+                        Clock.SYSTEM.completeOnTimeout(event.apply(markers).copy(), null, maxMs))
                 .exceptionally(failure -> null);
     }
 

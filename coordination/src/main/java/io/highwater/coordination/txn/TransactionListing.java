@@ -3,6 +3,7 @@ package io.highwater.coordination.txn;
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 import io.highwater.coordination.pattern.PatternLimits;
+import io.highwater.scheduling.Clock;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -60,9 +61,9 @@ final class TransactionListing {
     /** @param shards the ids of each partition */
     ListTransactionsResponseData answer(Collection<Map<String, TransactionState>> shards) {
         List<ListTransactionsResponseData.TransactionState> listed = new ArrayList<>();
-        long startNanos = System.nanoTime();
+        long startNanos = Clock.SYSTEM.nanos();
         shards.forEach(shard -> shard.forEach((id, state) -> {
-            if (pattern != null && System.nanoTime() - startNanos > MAX_MATCHING_NANOS) {
+            if (pattern != null && Clock.SYSTEM.nanos() - startNanos > MAX_MATCHING_NANOS) {
                 throw new InvalidRegularExpression("it takes too long to match");
             }
             if (includes(id, state)) {

@@ -1,5 +1,6 @@
 package io.highwater.storage.log;
 
+import io.highwater.scheduling.Clock;
 import io.highwater.storage.dir.DurableFiles;
 import io.highwater.storage.segment.SegmentLease;
 import java.io.IOException;
@@ -106,7 +107,7 @@ final class LogFlush {
         }
         syncNames(newFiles);
         if (flushEpochs()) {
-            state.flushed(recoveryPoint, truncations, System.currentTimeMillis());
+            state.flushed(recoveryPoint, truncations, Clock.SYSTEM.wallMs());
             trimIndexes(from, recoveryPoint);
         }
     }

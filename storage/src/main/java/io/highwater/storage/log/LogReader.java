@@ -1,5 +1,6 @@
 package io.highwater.storage.log;
 
+import io.highwater.scheduling.Clock;
 import io.highwater.storage.damage.Damage;
 import io.highwater.storage.damage.DamageWatcher;
 import io.highwater.storage.damage.RepeatedReads;
@@ -15,7 +16,6 @@ import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -88,9 +88,7 @@ final class LogReader {
         LogSlice slice = read(view, fetchOffset, maxBytes, upperBound, minOneBatch, checks);
         if (checks) {
             watcher.onReadChecked(slice == null ? 0 : slice.sizeBytes());
-        } else if (slice != null
-                && !slice.isEmpty()
-                && repeated.onRead(fetchOffset, TimeUnit.NANOSECONDS.toMillis(System.nanoTime()))) {
+        } else if (slice != null && !slice.isEmpty() && repeated.onRead(fetchOffset, Clock.SYSTEM.monotonicMs())) {
             watcher.onReadRepeated(fetchOffset);
         }
         return slice;

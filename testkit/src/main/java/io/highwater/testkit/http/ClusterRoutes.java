@@ -1,5 +1,6 @@
 package io.highwater.testkit.http;
 
+import io.highwater.scheduling.Clock;
 import io.highwater.testkit.HighwaterTestCluster;
 import io.highwater.testkit.TestBroker;
 import io.highwater.testkit.http.KitRoute.Nothing;
@@ -100,6 +101,11 @@ record ClusterRoutes(HighwaterTestCluster cluster, FaultRoutes faults) {
 
     private BrokerStatus describe(TestBroker broker) {
         return new BrokerStatus(
-                broker.id(), broker.address(), broker.isRunning(), broker.isPaused(), cluster.isFenced(broker.id()));
+                broker.id(),
+                broker.address(),
+                broker.isRunning(),
+                broker.isPaused(),
+                cluster.isFenced(broker.id()),
+                Clock.SYSTEM);
     }
 }

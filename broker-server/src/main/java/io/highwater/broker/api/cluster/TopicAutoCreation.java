@@ -121,7 +121,7 @@ public final class TopicAutoCreation {
                         topic.name(),
                         topic.topicId(),
                         topic.numPartitions(),
-                        request.act())));
+                        request.act(System.currentTimeMillis()))));
         if (created == null) {
             toCreate.forEach(topic -> toTell.put(topic.name(), StateLimit.ERROR));
             visible.complete();

@@ -7,6 +7,7 @@ import io.highwater.broker.inspection.journal.TopicChanges;
 import io.highwater.broker.inspection.journal.TopicChanges.Kind;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.TopicView;
+import io.highwater.scheduling.Clock;
 import java.util.List;
 import java.util.function.Supplier;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
@@ -19,7 +20,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
 /** Notes who creates topics, adds partitions to them, and deletes them. Any thread. */
-public record TopicChangeWatch(TopicChanges changes, Supplier<ClusterImage> image, LongWork longWork) {
+public record TopicChangeWatch(TopicChanges changes, Supplier<ClusterImage> image, LongWork longWork, Clock clock) {
     /** After {@link ChangeVisibility}, so that the metadata have a new topic when its response passes here. */
     public void addTo(RequestRouter.Builder router) {
         for (ApiKeys api : List.of(ApiKeys.CREATE_TOPICS, ApiKeys.CREATE_PARTITIONS, ApiKeys.DELETE_TOPICS)) {
@@ -52,7 +53,7 @@ public record TopicChangeWatch(TopicChanges changes, Supplier<ClusterImage> imag
     private void add(Kind kind, @Nullable TopicView topic, short errorCode, ApiRequest request) {
         if (topic != null && errorCode == 0) {
             changes.add(new TopicChanges.Change(
-                    kind, topic.name(), topic.id(), topic.partitions().size(), request.act()));
+                    kind, topic.name(), topic.id(), topic.partitions().size(), request.act(clock.wallMs())));
         }
     }
 }

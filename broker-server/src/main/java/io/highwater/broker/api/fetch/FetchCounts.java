@@ -75,7 +75,7 @@ final class FetchCounts {
                     .traffic()
                     .missedReads()
                     .add(new MissedRead(
-                            System.currentTimeMillis(),
+                            fetch.services().partitions().clock().wallMs(),
                             partition.topicPartition().topic(),
                             partition.topicPartition().partition(),
                             offset,

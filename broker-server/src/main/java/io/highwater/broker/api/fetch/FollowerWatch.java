@@ -4,7 +4,6 @@ import io.highwater.broker.api.Client;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.replicas.Partitions;
 import io.highwater.replication.health.FollowerLinks;
-import io.highwater.scheduling.Clock;
 import io.vertx.core.Future;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -41,11 +40,19 @@ final class FollowerWatch {
         int id = FetchRequest.replicaId(body);
         String connection = client.connectionId();
         long brokerEpoch = body.replicaState().replicaEpoch();
-        if (links.onFetch(id, brokerEpoch, connection, body.maxWaitMs(), Clock.SYSTEM.monotonicMs())) {
-            client.closed().onComplete(closed -> links.onClosed(id, connection, Clock.SYSTEM.monotonicMs()));
+        if (links.onFetch(
+                id,
+                brokerEpoch,
+                connection,
+                body.maxWaitMs(),
+                partitions.clock().monotonicMs())) {
+            client.closed()
+                    .onComplete(closed ->
+                            links.onClosed(id, connection, partitions.clock().monotonicMs()));
         }
         return answer.get().map(response -> {
-            links.onResponse(id, connection, recordBytes(response), Clock.SYSTEM.monotonicMs());
+            links.onResponse(
+                    id, connection, recordBytes(response), partitions.clock().monotonicMs());
             return response;
         });
     }
@@ -68,7 +75,8 @@ final class FollowerWatch {
             client.closed().onComplete(closed -> {
                 List<RequestedPartition> lost = lost(replicaId, client);
                 // A follower resets the connection to a leader that is slow. It may need over a second for a new one.
-                if (closed.succeeded() && !links.hasWaitedLong(replicaId, Clock.SYSTEM.monotonicMs())) {
+                if (closed.succeeded()
+                        && !links.hasWaitedLong(replicaId, partitions.clock().monotonicMs())) {
                     tell(lost, replicaId);
                 }
             });

@@ -6,6 +6,7 @@ import io.highwater.broker.api.RequestRouter;
 import io.highwater.broker.inspection.journal.ClientAct;
 import io.highwater.broker.inspection.journal.RecentCommits;
 import io.highwater.broker.inspection.journal.RecentCommits.Way;
+import io.highwater.scheduling.Clock;
 import java.util.List;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
@@ -17,7 +18,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
 /** Notes the commits that were accepted in all their partitions. Any thread. */
-public record CommitWatch(RecentCommits commits) {
+public record CommitWatch(RecentCommits commits, Clock clock) {
     /** These APIs must have their handlers, which put both the name and the id of each topic into the request. */
     public void addTo(RequestRouter.Builder router) {
         for (ApiKeys api : List.of(ApiKeys.OFFSET_COMMIT, ApiKeys.TXN_OFFSET_COMMIT)) {
@@ -27,11 +28,11 @@ public record CommitWatch(RecentCommits commits) {
 
     private void onResponse(ApiRequest request, @Nullable ApiMessage response) {
         if (response instanceof OffsetCommitResponseData plain && !CommitErrors.isInAnyPartition(plain)) {
-            onCommit((OffsetCommitRequestData) request.body(), request.act());
+            onCommit((OffsetCommitRequestData) request.body(), request.act(clock.wallMs()));
         } else if (response instanceof TxnOffsetCommitResponseData pending
                 && pending.topics().stream()
                         .allMatch(topic -> topic.partitions().stream().allMatch(each -> each.errorCode() == 0))) {
-            onCommit((TxnOffsetCommitRequestData) request.body(), request.act());
+            onCommit((TxnOffsetCommitRequestData) request.body(), request.act(clock.wallMs()));
         }
     }
 

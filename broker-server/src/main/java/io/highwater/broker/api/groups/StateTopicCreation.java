@@ -4,6 +4,7 @@ import io.highwater.broker.inspection.Cause;
 import io.highwater.broker.inspection.Condition;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.coordination.runtime.StateTopicSettings;
+import io.highwater.scheduling.Clock;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -27,6 +28,7 @@ public final class StateTopicCreation {
     private static final long REFUSAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final Supplier<StateTopicSettings> settings;
+    private final Clock clock;
     private final Function<ApiMessage, CompletionStage<ApiMessage>> controller;
     private final int timeoutMs;
     private final AtomicBoolean asking = new AtomicBoolean();
@@ -38,7 +40,9 @@ public final class StateTopicCreation {
     public StateTopicCreation(
             Supplier<StateTopicSettings> settings,
             Function<ApiMessage, CompletionStage<ApiMessage>> controller,
-            int timeoutMs) {
+            int timeoutMs,
+            Clock clock) {
+        this.clock = clock;
         this.settings = settings;
         this.controller = controller;
         this.timeoutMs = timeoutMs;
@@ -62,7 +66,7 @@ public final class StateTopicCreation {
     /** A condition with the given effect, if the topic is missing and was refused in the last minute. */
     Optional<Condition> refusal(ClusterImage image, String effect) {
         return Optional.ofNullable(lastRefusal)
-                .filter(reason -> image.topic(topic()) == null && System.nanoTime() - answeredAtNanos < REFUSAL_NANOS)
+                .filter(reason -> image.topic(topic()) == null && clock.nanos() - answeredAtNanos < REFUSAL_NANOS)
                 .map(reason -> Condition.trouble(
                         Cause.STATE_TOPIC_MISSING,
                         "the topic " + topic(),
@@ -100,7 +104,7 @@ public final class StateTopicCreation {
 
     private void note(@Nullable String refusal) {
 
-        answeredAtNanos = System.nanoTime();
+        answeredAtNanos = clock.nanos();
         lastRefusal = refusal;
     }
 }

@@ -11,7 +11,6 @@ import io.highwater.broker.replicas.Partitions;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.controlplane.TopicView;
-import io.highwater.scheduling.Clock;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -49,7 +48,7 @@ public record OffsetAnswerWatch(OffsetAnswers answers, Partitions partitions, Su
             onCommitted(request, (OffsetCommitRequestData) request.body(), committed);
         } else if (response instanceof OffsetFetchResponseData fetched
                 && fetched.groups().size() <= 1) {
-            long nowMs = System.currentTimeMillis();
+            long nowMs = partitions.clock().wallMs();
             String group = fetched.groups().isEmpty()
                     ? ((OffsetFetchRequestData) request.body()).groupId()
                     : fetched.groups().get(0).groupId();
@@ -73,7 +72,7 @@ public record OffsetAnswerWatch(OffsetAnswers answers, Partitions partitions, Su
         if (body.generationIdOrMemberEpoch() >= 0 || CommitErrors.isInAnyPartition(response)) {
             return;
         }
-        long nowMs = System.currentTimeMillis();
+        long nowMs = partitions.clock().wallMs();
         body.topics().stream()
                 .flatMap(topic -> topic.partitions().stream()
                         .flatMap(each -> find(topic.name(), topic.topicId(), each.partitionIndex())
@@ -131,7 +130,7 @@ public record OffsetAnswerWatch(OffsetAnswers answers, Partitions partitions, Su
                                 Map.entry(new TopicPartition(topic.name(), each.partitionIndex()), each.timestamp())))
                 .limit(OffsetAnswers.MAX_PARTITIONS)
                 .forEach(each -> asked.put(each.getKey(), each.getValue()));
-        long nowMs = System.currentTimeMillis();
+        long nowMs = partitions.clock().wallMs();
         for (ListOffsetsTopicResponse topic : response.topics()) {
             for (ListOffsetsPartitionResponse each : topic.partitions()) {
                 Long timestamp = asked.remove(new TopicPartition(topic.name(), each.partitionIndex()));
@@ -159,8 +158,8 @@ public record OffsetAnswerWatch(OffsetAnswers answers, Partitions partitions, Su
         }
     }
 
-    private static boolean isNewLeader(RoleView role) {
-        return role.leaderEpoch() > 0 && Clock.SYSTEM.monotonicMs() - role.leadsSinceMs() < OffsetAnswers.KEPT_MS;
+    private boolean isNewLeader(RoleView role) {
+        return role.leaderEpoch() > 0 && partitions.clock().monotonicMs() - role.leadsSinceMs() < OffsetAnswers.KEPT_MS;
     }
 
     private static String kindOf(long timestamp) {

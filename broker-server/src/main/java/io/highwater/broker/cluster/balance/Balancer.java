@@ -74,7 +74,7 @@ public final class Balancer implements ImageListener, AutoCloseable {
     private final ClusterReader reader;
     private final ControllerCalls controller;
     private final Clock clock;
-    private final Repeater thread = new Repeater("highwater-balancer", this::tick, () -> {});
+    private final Repeater thread;
     private final AtomicBoolean hasNews = new AtomicBoolean();
 
     private final MoveScheduler scheduler = new MoveScheduler();
@@ -101,6 +101,7 @@ public final class Balancer implements ImageListener, AutoCloseable {
         this.controlPlane = controlPlane;
         this.moves = moves;
         this.clock = clock;
+        this.thread = new Repeater("highwater-balancer", this::tick, () -> {}, clock);
         this.reader = new ClusterReader(controlPlane::image, config, surveys, pings, flaps, clock);
         this.controller = new ControllerCalls(controlPlane, clock);
         config.onChange(now -> thread.runWithin(TICK_MS));

@@ -5,6 +5,7 @@ import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.inspection.Condition;
 import io.highwater.broker.peer.HealthFields;
 import io.highwater.broker.peer.Registrations;
+import io.highwater.broker.time.LoopTimers;
 import io.highwater.controlplane.BrokerView;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.ControlPlane;
@@ -44,7 +45,7 @@ public final class ControllerWatch implements AutoCloseable {
     private volatile Reports reports = Reports.NONE;
     private volatile boolean closed;
     private volatile long tickMs = TICK_MS;
-    private long timer = -1;
+    private Runnable cancelTick = () -> {};
 
     /** Starts at once. */
     public ControllerWatch(Vertx vertx, ControlPlane controlPlane, BrokerConfig config, Clock clock) {
@@ -122,8 +123,8 @@ public final class ControllerWatch implements AutoCloseable {
             return;
         }
         tickMs = nextTickMs();
-        context.owner().cancelTimer(timer);
-        timer = context.owner().setTimer(tickMs, passed -> onTick());
+        cancelTick.run();
+        cancelTick = new LoopTimers(context.owner(), clock).after(tickMs, this::onTick);
         long nowMs = clock.monotonicMs();
         health.onBrokers(Registrations.of(controlPlane.image()), nowMs);
         reports = health.reports(nowMs);

@@ -7,6 +7,7 @@ import io.highwater.broker.config.TopicSettings;
 import io.highwater.broker.inspection.Condition;
 import io.highwater.broker.peer.Copies;
 import io.highwater.broker.peer.InterBrokerListenerField;
+import io.highwater.broker.time.LoopTimers;
 import io.highwater.controlplane.BrokerView;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.ControlPlane;
@@ -57,7 +58,7 @@ final class EarlyFencing implements AutoCloseable, FencingEffect.Performer {
     private final BrokerProbes probes;
     private final FailureDetector detector;
     private final UnansweredHeartbeats unanswered = new UnansweredHeartbeats();
-    private long timer = -1;
+    private Runnable cancelCheck = () -> {};
     private long lastCheckMs;
     private long tickMs;
     private boolean closed;
@@ -182,10 +183,10 @@ final class EarlyFencing implements AutoCloseable, FencingEffect.Performer {
     }
 
     private void scheduleCheck() {
-        vertx.cancelTimer(timer);
+        cancelCheck.run();
         long dueMs = Math.min(detector.nextAttemptMs(), detector.nextFencingMs()) - clock.monotonicMs();
         if (dueMs < tickMs) {
-            timer = vertx.setTimer(Math.max(1, dueMs), passed -> check());
+            cancelCheck = new LoopTimers(vertx, clock).after(Math.max(1, dueMs), this::check);
         }
     }
 
@@ -281,7 +282,7 @@ final class EarlyFencing implements AutoCloseable, FencingEffect.Performer {
     public void close() {
         context.runOnContext(onLoop -> {
             closed = true;
-            vertx.cancelTimer(timer);
+            cancelCheck.run();
         });
         probes.close();
     }

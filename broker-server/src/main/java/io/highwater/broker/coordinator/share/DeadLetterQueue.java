@@ -44,6 +44,7 @@ public final class DeadLetterQueue {
             Errors.INVALID_TIMESTAMP);
 
     private final Function<String, ShareSettings> settings;
+    private final Clock clock;
     private final DeadLetterTopics topics;
     private final DeadLetterProducer producer;
     private final DiskWorkers disk;
@@ -71,6 +72,7 @@ public final class DeadLetterQueue {
             Clock clock,
             ShareMetrics metrics,
             LostDeadLetters lost) {
+        this.clock = clock;
         this.settings = settings;
         this.topics = topics;
         this.producer = producer;
@@ -130,7 +132,7 @@ public final class DeadLetterQueue {
                 letters,
                 settings.apply(group).copiesDeadLetters(),
                 topics.maxBatchBytes(topic.name()),
-                Clock.SYSTEM.wallMs());
+                clock.wallMs());
         if (batch.withoutCopy() > 0) {
             LOG.warn(
                     "{} dead letters of share group {} get no key and value: their records in {}, from offset {} on,"

@@ -5,6 +5,7 @@ import io.highwater.coordination.share.SharePartitionId;
 import io.highwater.coordination.share.ShareState;
 import io.highwater.coordination.share.StateRequest;
 import io.highwater.coordination.share.StateResponses;
+import io.highwater.scheduling.Clock;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -13,7 +14,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
@@ -27,6 +27,7 @@ final class RemoteStates {
     private static final long MAX_WAIT_MS = 6_000;
 
     private final GroupConnections connections;
+    private final Clock clock;
 
     /** A queue exists while one of its requests is in flight. Guarded by this. */
     private final Map<Target, Queue<Waiting>> queues = new HashMap<>();
@@ -35,7 +36,8 @@ final class RemoteStates {
 
     private record Waiting(ShareState partition, CompletableFuture<ShareState> answer) {}
 
-    RemoteStates(GroupConnections connections) {
+    RemoteStates(GroupConnections connections, Clock clock) {
+        this.clock = clock;
         this.connections = connections;
     }
 
@@ -46,7 +48,7 @@ final class RemoteStates {
         if (isFirst(target, waiting)) {
             send(target, List.of(waiting));
         }
-        return waiting.answer().orTimeout(MAX_WAIT_MS, TimeUnit.MILLISECONDS);
+        return clock.orTimeout(waiting.answer(), MAX_WAIT_MS);
     }
 
     private synchronized boolean isFirst(Target target, Waiting waiting) {

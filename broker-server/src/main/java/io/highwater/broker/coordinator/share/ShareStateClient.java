@@ -58,7 +58,7 @@ public final class ShareStateClient implements ShareStates {
         this.nodeId = nodeId;
         this.image = image;
         this.local = local;
-        this.remote = new RemoteStates(connections);
+        this.remote = new RemoteStates(connections, clock);
         this.createStateTopic = createStateTopic;
         this.deadlines = deadlines;
         this.retry = new Retry(clock, BACKOFF, MAX_RETRY_MS);

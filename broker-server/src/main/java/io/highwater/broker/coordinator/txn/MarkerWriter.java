@@ -4,7 +4,6 @@ import io.highwater.broker.partition.Partition;
 import io.highwater.broker.replicas.PartitionLookup;
 import io.highwater.broker.replicas.Partitions;
 import io.highwater.coordination.group.GroupCoordination;
-import io.highwater.scheduling.Clock;
 import io.highwater.storage.producer.ActiveProducer;
 import io.vertx.core.Future;
 import java.util.ArrayList;
@@ -144,7 +143,7 @@ public final class MarkerWriter {
                 ? ControlRecordType.COMMIT
                 : ControlRecordType.ABORT;
         MemoryRecords record = MemoryRecords.withEndTransactionMarker(
-                timeMs == MarkerTimeField.NONE ? Clock.SYSTEM.wallMs() : timeMs,
+                timeMs == MarkerTimeField.NONE ? partitions.clock().wallMs() : timeMs,
                 marker.producerId(),
                 marker.producerEpoch(),
                 new EndTransactionMarker(outcome, marker.coordinatorEpoch()));

@@ -1,6 +1,7 @@
 package io.highwater.broker.coordinator.txn;
 
 import io.highwater.broker.metrics.TransactionMetrics;
+import io.highwater.scheduling.Stopwatch;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Map;
@@ -22,9 +23,9 @@ public record MeasuredVerifier(TransactionVerifier verifier, TransactionMetrics 
             short producerEpoch,
             List<TopicPartition> partitions,
             boolean adds) {
-        long startNanos = System.nanoTime();
+        Stopwatch verifying = new Stopwatch();
         return verifier.ask(transactionalId, producerId, producerEpoch, partitions, adds)
-                .onSuccess(errors -> metrics.verified(System.nanoTime() - startNanos, (int) partitions.stream()
+                .onSuccess(errors -> metrics.verified(verifying.elapsedNanos(), (int) partitions.stream()
                         .filter(partition -> errors.get(partition) != Errors.NONE)
                         .count()));
     }

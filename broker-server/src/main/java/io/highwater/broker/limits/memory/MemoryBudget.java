@@ -7,9 +7,7 @@ import io.highwater.broker.metrics.SeriesWriter;
 import io.highwater.scheduling.Clock;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
@@ -24,22 +22,20 @@ public final class MemoryBudget implements SeriesSource {
     /** Those who wait are looked at so often. It also limits how often one fetch is answered early. */
     public static final long TICK_MS = 100;
 
-    /** Runs a short task after {@link #TICK_MS}, on the JDK's timer thread. */
-    public static final Executor NEXT_TICK =
-            CompletableFuture.delayedExecutor(TICK_MS, TimeUnit.MILLISECONDS, Runnable::run);
-
     private static final long MAX_HEAP_BYTES = Runtime.getRuntime().maxMemory();
 
     /** So long a shortage is reported. */
     private static final long REPORTED_MS = 30_000;
 
+    private final Clock clock;
     private final long heapBytes;
     private final long parentBytes;
     private final List<MemoryPool> pools;
 
-    /** @param nextTick see {@link #NEXT_TICK} */
+    /** @param nextTick runs a task after {@link #TICK_MS} */
     public MemoryBudget(long heapBytes, Clock clock, Executor nextTick) {
         this.heapBytes = heapBytes;
+        this.clock = clock;
         parentBytes = PARENT.bytes(heapBytes);
         pools = Arrays.stream(Pool.values())
                 .map(pool -> new MemoryPool(pool, pool.share.bytes(heapBytes), this::freeBytes, clock, nextTick))
@@ -47,8 +43,13 @@ public final class MemoryBudget implements SeriesSource {
     }
 
     /** A budget for the heap of this JVM. */
-    public static MemoryBudget ofProcess() {
-        return new MemoryBudget(MAX_HEAP_BYTES, Clock.SYSTEM, NEXT_TICK);
+    public static MemoryBudget ofProcess(Clock clock) {
+        return new MemoryBudget(MAX_HEAP_BYTES, clock, clock.delayed(TICK_MS));
+    }
+
+    /** That of its node. */
+    public Clock clock() {
+        return clock;
     }
 
     /** Of this JVM, to report or watch it. A share of it belongs in {@link Pool} or {@link HeapBound}. */

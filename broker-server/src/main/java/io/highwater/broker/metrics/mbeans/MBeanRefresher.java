@@ -1,5 +1,6 @@
 package io.highwater.broker.metrics.mbeans;
 
+import io.highwater.scheduling.Clock;
 import io.highwater.scheduling.Threads;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -39,7 +40,7 @@ final class MBeanRefresher implements AutoCloseable {
 
     private void refresh() {
         try {
-            view.refresh(System.nanoTime());
+            view.refresh(Clock.SYSTEM.nanos());
             failing = false;
         } catch (RuntimeException | LinkageError e) {
             if (!failing) {

@@ -1,6 +1,7 @@
 package io.highwater.broker.metrics.watch;
 
 import io.highwater.broker.metrics.StallMetrics;
+import io.highwater.scheduling.Clock;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -12,7 +13,7 @@ public final class StallLog implements Consumer<Stall> {
     private static final long MIN_MINUTES_BETWEEN_LINES = 10;
 
     private final StallMetrics metrics;
-    private long lastLineNanos = System.nanoTime() - TimeUnit.MINUTES.toNanos(MIN_MINUTES_BETWEEN_LINES);
+    private long lastLineNanos = Clock.SYSTEM.nanos() - TimeUnit.MINUTES.toNanos(MIN_MINUTES_BETWEEN_LINES);
 
     public StallLog(StallMetrics metrics) {
         this.metrics = metrics;
@@ -21,7 +22,7 @@ public final class StallLog implements Consumer<Stall> {
     @Override
     public void accept(Stall stall) {
         metrics.stalled(stall.kind() == Stall.Kind.LOCK);
-        long nowNanos = System.nanoTime();
+        long nowNanos = Clock.SYSTEM.nanos();
         if (nowNanos - lastLineNanos >= TimeUnit.MINUTES.toNanos(MIN_MINUTES_BETWEEN_LINES)) {
             lastLineNanos = nowNanos;
             LOG.warn("Clients had to wait: {}", stall);

@@ -13,11 +13,19 @@ import java.util.concurrent.Executor;
 public final class AnswerThread implements Executor, AutoCloseable {
 
     private final Timers executor;
-    private final TurnQueue writes = new TurnQueue(1, MemoryBudget.NEXT_TICK);
+    private final Clock clock;
+    private final TurnQueue writes;
 
     /** No thread yet. */
-    public AnswerThread() {
-        executor = new Timers("highwater-answers", Clock.SYSTEM);
+    public AnswerThread(Clock clock) {
+        this.clock = clock;
+        writes = new TurnQueue(1, clock.delayed(MemoryBudget.TICK_MS));
+        executor = new Timers("highwater-answers", clock);
+    }
+
+    /** That of its node. */
+    public Clock clock() {
+        return clock;
     }
 
     /** Runs it soon; not if this is closed. */

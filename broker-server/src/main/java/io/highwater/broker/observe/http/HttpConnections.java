@@ -3,6 +3,8 @@ package io.highwater.broker.observe.http;
 import io.highwater.broker.limits.memory.MemoryBudget;
 import io.highwater.broker.peer.SendProgress;
 import io.highwater.broker.security.RefusedClientLog;
+import io.highwater.broker.time.LoopTimers;
+import io.highwater.scheduling.Clock;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
@@ -48,9 +50,9 @@ final class HttpConnections {
     private final LongSupplier monotonicMs;
     private final MemoryBudget memory;
     private final RefusedClientLog closings = new RefusedClientLog(LOG, "closed an HTTP connection of");
-    private final HttpTurns turns = new HttpTurns(closings, System::nanoTime);
+    private final HttpTurns turns;
     private final Map<HttpConnection, Use> open = new ConcurrentHashMap<>();
-    private volatile long timer = -1;
+    private volatile Runnable endChecks = () -> {};
 
     /**
      * The limits.
@@ -116,16 +118,21 @@ final class HttpConnections {
         this.memory = memory;
         this.limits = limits;
         this.monotonicMs = monotonicMs;
+        this.turns = new HttpTurns(closings, memory.clock()::nanos);
     }
 
     /** Begins to check them. */
     void watch(Vertx vertx) {
-        timer = vertx.setPeriodic(limits.lookMs, now -> checkAll());
+        endChecks = new LoopTimers(vertx, clock()).every(limits.lookMs, limits.lookMs, this::checkAll);
     }
 
     /** Ends the checks. */
-    void stop(Vertx vertx) {
-        vertx.cancelTimer(timer);
+    void stop() {
+        endChecks.run();
+    }
+
+    Clock clock() {
+        return memory.clock();
     }
 
     void onAccepted(Consumer<Channel> listener) {

@@ -7,7 +7,7 @@ import io.highwater.broker.peer.HostResolver;
 import io.highwater.broker.security.LogText;
 import io.highwater.controlplane.Hosts;
 import io.highwater.coordination.history.Phrases;
-import io.highwater.scheduling.Clock;
+import io.highwater.scheduling.Stopwatch;
 import io.netty.channel.Channel;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Context;
@@ -84,7 +84,7 @@ public final class HttpEndpoint {
                 security,
                 rights,
                 routes,
-                new HttpConnections(HttpConnections.Limits.USUAL, memory, Clock.SYSTEM::monotonicMs));
+                new HttpConnections(HttpConnections.Limits.USUAL, memory, memory.clock()::monotonicMs));
     }
 
     HttpEndpoint(
@@ -102,7 +102,7 @@ public final class HttpEndpoint {
         this.security = security;
         this.guard = new HttpGuard(security);
         List<HttpRoutes> all = new ArrayList<>(routes);
-        this.scrapes = new MetricsRoute(metrics);
+        this.scrapes = new MetricsRoute(metrics, connections.clock());
         all.add(scrapes);
         all.add(() -> List.of(Route.get("/healthz", this::healthy), Route.get("/readyz", this::ready, VERBOSE)));
         this.router = new Router(all);
@@ -198,7 +198,7 @@ public final class HttpEndpoint {
     public Future<Void> close() {
         HttpServer open = server;
         server = null;
-        connections.stop(vertx);
+        connections.stop();
         scrapes.close();
         return open == null ? Future.succeededFuture() : open.close();
     }
@@ -209,10 +209,10 @@ public final class HttpEndpoint {
             return; // it was sent ahead, and its connection has ended since
         }
         connections.asked(request);
-        long beginNanos = System.nanoTime();
+        Stopwatch answering = new Stopwatch();
         request.response()
-                .bodyEndHandler(ended ->
-                        metrics.http().answered(request.response().getStatusCode(), System.nanoTime() - beginNanos));
+                .bodyEndHandler(
+                        ended -> metrics.http().answered(request.response().getStatusCode(), answering.elapsedNanos()));
         try {
             request.params();
         } catch (IllegalArgumentException e) {

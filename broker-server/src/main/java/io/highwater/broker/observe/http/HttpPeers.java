@@ -13,7 +13,6 @@ import io.highwater.broker.peer.PeerRequests;
 import io.highwater.controlplane.BrokerView;
 import io.highwater.controlplane.Hosts;
 import io.highwater.coordination.history.Phrases;
-import io.highwater.scheduling.Clock;
 import io.netty.channel.ConnectTimeoutException;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -111,26 +110,26 @@ public final class HttpPeers implements Peers {
     }
 
     /** What is known of one registration of a broker. */
-    private static final class Peer {
+    private final class Peer {
         final long brokerEpoch;
         volatile long endedAtNanos;
         volatile boolean hasFailed;
         volatile @Nullable Silence whySilent;
         final AtomicBoolean tried = new AtomicBoolean();
         volatile String lastFailure = "";
-        final PeerTicket ticket = new PeerTicket(Clock.SYSTEM);
+        final PeerTicket ticket = new PeerTicket(thread.clock());
 
         Peer(long brokerEpoch) {
             this.brokerEpoch = brokerEpoch;
         }
 
         boolean isSkipped() {
-            return hasFailed && System.nanoTime() - endedAtNanos < TimeUnit.MILLISECONDS.toNanos(SKIPPED_FOR_MS);
+            return hasFailed && thread.clock().msSince(endedAtNanos) < SKIPPED_FOR_MS;
         }
 
         /** @param failure null after an answer */
         void onEnded(@Nullable Throwable failure, int timeoutMs) {
-            endedAtNanos = System.nanoTime();
+            endedAtNanos = thread.clock().nanos();
             hasFailed = failure != null;
             if (failure == null || failure instanceof BusyException) {
                 whySilent = null;
@@ -265,7 +264,7 @@ public final class HttpPeers implements Peers {
     /** The token, password or certificate comes first: it works while the other broker's listeners are closed. */
     private Future<Buffer> sendAsThisBroker(
             HttpClient client, BrokerView broker, RequestOptions options, Buffer body, int timeoutMs) {
-        long askedAtNanos = System.nanoTime();
+        long askedAtNanos = thread.clock().nanos();
         PeerTicket ticket = peer(broker).ticket;
         String known = ticket.current();
         String authorization = known == null ? security.authorization(options.isSsl()) : known;
@@ -302,9 +301,8 @@ public final class HttpPeers implements Peers {
                         Hosts.plain(options.getHost()),
                         address -> client.request(new RequestOptions(options)
                                 .setServer(SocketAddress.inetSocketAddress(options.getPort(), Hosts.inUrl(address)))))
-                .compose(request -> System.nanoTime() - askedAtNanos < TimeUnit.MILLISECONDS.toNanos(timeoutMs)
-                        ? request.send(body)
-                        : tooLate(request))
+                .compose(request ->
+                        thread.clock().msSince(askedAtNanos) < timeoutMs ? request.send(body) : tooLate(request))
                 .compose(response -> switch (response.statusCode()) {
                     case OK -> response.body();
                     case BUSY -> Future.failedFuture(new BusyException());

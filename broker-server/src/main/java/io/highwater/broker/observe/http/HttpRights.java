@@ -6,14 +6,13 @@ import io.highwater.broker.limits.queue.TurnQueue;
 import io.highwater.broker.security.HttpLogins;
 import io.highwater.broker.security.HttpTickets;
 import io.highwater.broker.security.RefusedClientLog;
+import io.highwater.broker.time.LoopTimers;
 import io.highwater.controlplane.access.Access;
 import io.highwater.controlplane.access.Authorizer;
 import io.highwater.controlplane.access.Caller;
 import io.highwater.controlplane.access.ClientRequest;
 import io.highwater.controlplane.access.PluginThreads;
-import io.highwater.scheduling.Clock;
 import io.vertx.core.Future;
-import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.SocketAddress;
@@ -22,7 +21,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
@@ -67,18 +65,18 @@ public final class HttpRights {
     private static final KafkaPrincipal STRANGER =
             new KafkaPrincipal(KafkaPrincipal.USER_TYPE, "highwater-http-stranger");
 
-    private final Vertx vertx;
+    private final LoopTimers timers;
     private final HttpLogins logins;
     private final Authorizer authorizer;
     private final BooleanSupplier isLoaded;
     private final long failureDelayMs;
-    private final HttpTickets tickets = new HttpTickets(Clock.SYSTEM);
+    private final HttpTickets tickets;
     private volatile HttpRules rules;
 
     /** Not the workers of Vert.x, which connect to other brokers. */
     private final Executor pluginThreads = PluginThreads.pool("http-rights");
 
-    private final TurnQueue passwords = new TurnQueue(PASSWORDS_AT_ONCE, MemoryBudget.NEXT_TICK);
+    private final TurnQueue passwords;
     private final RefusedClientLog failures = new RefusedClientLog("refused a request over HTTP from");
 
     /** Why a request is refused. */
@@ -99,14 +97,16 @@ public final class HttpRights {
      * @param failureDelayMs {@code connection.failed.authentication.delay.ms}
      */
     public HttpRights(
-            Vertx vertx,
+            LoopTimers timers,
             HttpLogins logins,
             Authorizer authorizer,
             BooleanSupplier isLoaded,
             long failureDelayMs,
             HttpRules rules) {
         this.rules = rules;
-        this.vertx = vertx;
+        this.timers = timers;
+        this.tickets = new HttpTickets(timers.clock());
+        this.passwords = new TurnQueue(PASSWORDS_AT_ONCE, timers.clock().delayed(MemoryBudget.TICK_MS));
         this.logins = logins;
         this.authorizer = authorizer;
         this.isLoaded = isLoaded;
@@ -171,14 +171,15 @@ public final class HttpRights {
         } else {
             run(check, result);
         }
-        return Future.fromCompletionStage(result, vertx.getOrCreateContext()).recover(cause -> {
-            if (cause instanceof AuthorizerNotReadyException) {
-                return Future.succeededFuture(NOT_LOADED);
-            }
-            return cause instanceof AuthenticationException
-                    ? refuseLate(from, client, ifUnknown)
-                    : Future.failedFuture(cause);
-        });
+        return Future.fromCompletionStage(result, timers.vertx().getOrCreateContext())
+                .recover(cause -> {
+                    if (cause instanceof AuthorizerNotReadyException) {
+                        return Future.succeededFuture(NOT_LOADED);
+                    }
+                    return cause instanceof AuthenticationException
+                            ? refuseLate(from, client, ifUnknown)
+                            : Future.failedFuture(cause);
+                });
     }
 
     /** The token says nothing about topics, so it is not enough where ACLs decide about these. */
@@ -238,7 +239,7 @@ public final class HttpRights {
 
     private Future<@Nullable Refusal> refuseLate(InetAddress from, SocketAddress client, Refusal refusal) {
         failures.add(from, client, refusal.sentence);
-        return vertx.timer(Math.max(1, failureDelayMs), TimeUnit.MILLISECONDS).map(late -> refusal);
+        return timers.pause(failureDelayMs).map(late -> refusal);
     }
 
     private static Proof proofOf(@Nullable String authorization, @Nullable SSLSession session) {

@@ -22,7 +22,6 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -207,12 +206,9 @@ public record HttpSecurity(
     /** @throws ConfigException if Vert.x keeps the old certificates */
     static void awaitRenewal(Future<Boolean> renewal) {
         try {
-            renewal.toCompletionStage()
-                    .toCompletableFuture()
-                    .orTimeout(MAX_RENEWAL_SECONDS, TimeUnit.SECONDS)
-                    .join();
-        } catch (CompletionException e) {
-            throw new ConfigException("HTTP cannot use them: " + e.getCause());
+            renewal.await(MAX_RENEWAL_SECONDS, TimeUnit.SECONDS);
+        } catch (Exception e) { // it throws the failure as it is, also a checked one
+            throw new ConfigException("HTTP cannot use them: " + e);
         }
     }
 

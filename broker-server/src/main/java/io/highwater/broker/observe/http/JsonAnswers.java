@@ -33,11 +33,12 @@ public final class JsonAnswers {
     private static final Logger LOG = LoggerFactory.getLogger(JsonAnswers.class);
 
     private final AnswerThread thread;
-    private final TurnQueue queue = new TurnQueue(PLACES, MemoryBudget.NEXT_TICK);
+    private final TurnQueue queue;
 
     /** Answers are computed on {@code thread}. */
     public JsonAnswers(AnswerThread thread) {
         this.thread = thread;
+        this.queue = new TurnQueue(PLACES, thread.clock().delayed(MemoryBudget.TICK_MS));
     }
 
     /**
@@ -67,7 +68,9 @@ public final class JsonAnswers {
         }
 
         void begin(Supplier<? extends @Nullable CompletionStage<?>> question) {
-            var unused = value.orTimeout(MOST_SECONDS, TimeUnit.SECONDS).whenComplete(this::onComputed);
+            var unused = thread.clock()
+                    .orTimeout(value, TimeUnit.SECONDS.toMillis(MOST_SECONDS))
+                    .whenComplete(this::onComputed);
             thread.execute(() -> compute(question));
         }
 

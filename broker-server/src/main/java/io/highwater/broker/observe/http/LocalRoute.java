@@ -8,6 +8,7 @@ import io.highwater.broker.inspection.InspectionResponse;
 import io.highwater.broker.inspection.Note;
 import io.highwater.broker.observe.history.HistoryQuery;
 import io.highwater.broker.observe.status.BrokerStatus;
+import io.highwater.scheduling.Clock;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
@@ -32,6 +33,7 @@ public final class LocalRoute implements HttpRoutes {
     private static final int TOO_LARGE = 413;
 
     private final BrokerStatus status;
+    private final Clock clock;
     private final JsonAnswers answers;
 
     /** Apart, so that a coordinator that stands still does not make this broker seem silent. */
@@ -40,6 +42,7 @@ public final class LocalRoute implements HttpRoutes {
     /** Answers are made on {@code thread}. */
     public LocalRoute(BrokerStatus status, AnswerThread thread) {
         this.status = status;
+        this.clock = thread.clock();
         this.answers = new JsonAnswers(thread);
         this.answersOfCoordinators = new JsonAnswers(thread);
     }
@@ -55,7 +58,7 @@ public final class LocalRoute implements HttpRoutes {
             throw new BadRequestException(
                     TOO_LARGE, "a question says how long it is, at most " + QuestionReader.MOST_BYTES + " bytes");
         }
-        QuestionReader.read(request, text -> answers.answer(request, () -> answerOrPassOn(request, text)));
+        QuestionReader.read(request, clock, text -> answers.answer(request, () -> answerOrPassOn(request, text)));
     }
 
     /** A question that is passed on is parsed again in its turn: only its bytes are in the client's account. */

@@ -3,6 +3,7 @@ package io.highwater.broker.observe.http;
 import io.highwater.broker.limits.memory.MemoryBudget;
 import io.highwater.broker.limits.queue.TurnQueue;
 import io.highwater.broker.metrics.Metrics;
+import io.highwater.scheduling.Clock;
 import io.highwater.scheduling.ThreadPool;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
@@ -26,13 +27,14 @@ final class MetricsRoute implements HttpRoutes, AutoCloseable {
     private static final int FAILED = 500;
 
     private final Metrics metrics;
-    private final TurnQueue queue = new TurnQueue(PLACES, MemoryBudget.NEXT_TICK);
+    private final TurnQueue queue;
     private final AtomicInteger underWay = new AtomicInteger();
 
     /** Not the workers of Vert.x, which connect to other brokers. */
     private final ExecutorService threads = new ThreadPool("highwater-scrape", ThreadPool.LIMITED_BY_CALLER, 0);
 
-    MetricsRoute(Metrics metrics) {
+    MetricsRoute(Metrics metrics, Clock clock) {
+        this.queue = new TurnQueue(PLACES, clock.delayed(MemoryBudget.TICK_MS));
         this.metrics = metrics;
     }
 

@@ -1,5 +1,7 @@
 package io.highwater.broker.observe.http;
 
+import io.highwater.broker.time.LoopTimers;
+import io.highwater.scheduling.Clock;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
@@ -37,14 +39,14 @@ final class QuestionReader {
      *
      * @param onArrived gets the means to make its text, on any thread
      */
-    static void read(HttpServerRequest request, Consumer<Supplier<String>> onArrived) {
+    static void read(HttpServerRequest request, Clock clock, Consumer<Supplier<String>> onArrived) {
         QuestionReader reader = new QuestionReader(request);
         Vertx vertx = Objects.requireNonNull(Vertx.currentContext()).owner();
-        long timer = vertx.setTimer(
-                MOST_MS, late -> reader.client.close("its question has not arrived within " + MOST_MS + " ms"));
+        Runnable cancelLimit = new LoopTimers(vertx, clock)
+                .after(MOST_MS, () -> reader.client.close("its question has not arrived within " + MOST_MS + " ms"));
         request.handler(reader::add)
                 .end()
-                .onComplete(ended -> vertx.cancelTimer(timer))
+                .onComplete(ended -> cancelLimit.run())
                 .onFailure(Answers::wentAway)
                 .onSuccess(ended -> {
                     if (!reader.isRefused) {

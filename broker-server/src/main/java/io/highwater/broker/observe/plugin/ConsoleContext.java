@@ -7,6 +7,7 @@ import io.highwater.broker.observe.http.HttpPeers;
 import io.highwater.broker.observe.status.BrokerStatus;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.QuorumState;
+import io.highwater.scheduling.Clock;
 import io.vertx.core.Vertx;
 import java.util.concurrent.CompletionStage;
 import java.util.function.IntSupplier;
@@ -44,4 +45,9 @@ public record ConsoleContext(
         Predicate<String> dependsOnClient,
         LongConsumer lagCheck,
         @Nullable String whyNoRecords,
-        AnswerThread thread) {}
+        AnswerThread thread) {
+    /** That of the node. */
+    public Clock clock() {
+        return thread.clock();
+    }
+}

@@ -33,6 +33,7 @@ import io.highwater.controlplane.ClusterImage;
 import io.highwater.coordination.group.GroupCoordination;
 import io.highwater.coordination.txn.TransactionCoordination;
 import io.highwater.scheduling.Clock;
+import io.highwater.scheduling.Stopwatch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -56,10 +57,11 @@ public final class BrokerStatus {
     private static final long MOST_READING_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private final int nodeId;
+    private final Clock clock;
     private final String clusterId;
     private final Journal journal;
     private final IsrHistory isrHistory;
-    private final History history = new History(Clock.SYSTEM);
+    private final History history;
 
     /** Null until the node serves as a broker, and on one that is only a controller. */
     private volatile @Nullable Hosted hosted;
@@ -79,10 +81,12 @@ public final class BrokerStatus {
             LogOutlines outlines) {}
 
     /** Of a node that has no replicas yet. */
-    public BrokerStatus(int nodeId, String clusterId, Journal journal, IsrHistory isrHistory) {
+    public BrokerStatus(int nodeId, String clusterId, Journal journal, IsrHistory isrHistory, Clock clock) {
+        this.clock = clock;
         this.nodeId = nodeId;
         this.clusterId = clusterId;
         this.journal = journal;
+        this.history = new History(clock);
         this.isrHistory = isrHistory;
     }
 
@@ -99,9 +103,9 @@ public final class BrokerStatus {
             LogOutlines outlines) {
         hosted = new Hosted(
                 partitions,
-                new CoordinatedGroups(groups),
+                new CoordinatedGroups(groups, clock),
                 new CoordinatedTransactions(transactions),
-                new GroupFactSource(groups, traffic, unfinished, marks, image),
+                new GroupFactSource(groups, traffic, unfinished, marks, image, clock),
                 node,
                 outlines);
     }
@@ -134,6 +138,11 @@ public final class BrokerStatus {
     /** Its last hour; empty on a node that is only a controller. */
     public History history() {
         return history;
+    }
+
+    /** That of its node. */
+    public Clock clock() {
+        return clock;
     }
 
     /** The id of this node. */
@@ -262,7 +271,7 @@ public final class BrokerStatus {
         if (here == null) {
             return unread;
         }
-        long begunAtNanos = System.nanoTime();
+        Stopwatch reading = new Stopwatch();
         for (Position each : asked.subList(0, Math.min(asked.size(), InspectionRequest.MOST_POSITIONS))) {
             Partition partition =
                     here.partitions.lookup(each.topic(), each.partition()).partition();
@@ -270,7 +279,7 @@ public final class BrokerStatus {
                 long logStartOffset = partition.logStartOffset();
                 long lastStableOffset = partition.reads().lastStableOffset();
                 long highWatermark = partition.highWatermark();
-                boolean dated = each.offset() < highWatermark && System.nanoTime() - begunAtNanos < MOST_READING_NANOS;
+                boolean dated = each.offset() < highWatermark && reading.elapsedNanos() < MOST_READING_NANOS;
                 unread.add(new Unread(
                         each.topic(),
                         each.partition(),

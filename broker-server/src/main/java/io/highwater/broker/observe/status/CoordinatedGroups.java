@@ -5,6 +5,7 @@ import io.highwater.broker.inspection.CoordinatedGroup;
 import io.highwater.broker.inspection.CoordinatedGroup.Committed;
 import io.highwater.coordination.group.GroupCoordination;
 import io.highwater.coordination.group.GroupRequestContext;
+import io.highwater.scheduling.Clock;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -14,7 +15,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseGroup;
@@ -52,15 +52,22 @@ public final class CoordinatedGroups {
     private final int mostOffsets;
     private final long offsetsTimeoutMs;
     private final int maxAssigned;
+    private final Clock clock;
 
     /** Tells of so many as a page may show. */
-    CoordinatedGroups(GroupCoordination groups) {
-        this(groups, MOST_GROUPS, MOST_OFFSETS, SHARE_TIMEOUT_MS, MOST_OFFSETS);
+    CoordinatedGroups(GroupCoordination groups, Clock clock) {
+        this(groups, MOST_GROUPS, MOST_OFFSETS, SHARE_TIMEOUT_MS, MOST_OFFSETS, clock);
     }
 
     /** @param maxAssigned how many partitions of members an answer lists */
     CoordinatedGroups(
-            GroupCoordination groups, int mostGroups, int mostOffsets, long offsetsTimeoutMs, int maxAssigned) {
+            GroupCoordination groups,
+            int mostGroups,
+            int mostOffsets,
+            long offsetsTimeoutMs,
+            int maxAssigned,
+            Clock clock) {
+        this.clock = clock;
         this.maxAssigned = maxAssigned;
         this.groups = groups;
         this.mostGroups = mostGroups;
@@ -227,9 +234,7 @@ public final class CoordinatedGroups {
         GroupRequestContext caller = caller(ApiKeys.OFFSET_FETCH, OFFSETS_BY_NAME_VERSION);
         // A read of stable offsets waits until the coordinator's writes are committed, which they may never be.
         var late = new OffsetFetchResponseGroup().setErrorCode(Errors.REQUEST_TIMED_OUT.code());
-        return groups.fetchOffsets(caller, all, true)
-                .copy()
-                .completeOnTimeout(late, offsetsTimeoutMs, TimeUnit.MILLISECONDS)
+        return clock.completeOnTimeout(groups.fetchOffsets(caller, all, true).copy(), late, offsetsTimeoutMs)
                 .thenCompose(stable -> {
                     if (GroupCoordination.hasUnstable(stable)) {
                         pending.add(group.groupId());
@@ -246,10 +251,12 @@ public final class CoordinatedGroups {
         DescribeShareGroupOffsetsRequestGroup all = new DescribeShareGroupOffsetsRequestGroup()
                 .setGroupId(group.groupId())
                 .setTopics(null);
-        return groups.describeShareGroupOffsets(
-                        caller(ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS, SHARE_OFFSETS_VERSION), all)
-                .thenApply(CoordinatedGroups::started)
-                .completeOnTimeout(Offsets.UNKNOWN, offsetsTimeoutMs, TimeUnit.MILLISECONDS)
+        return clock.completeOnTimeout(
+                        groups.describeShareGroupOffsets(
+                                        caller(ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS, SHARE_OFFSETS_VERSION), all)
+                                .thenApply(CoordinatedGroups::started),
+                        Offsets.UNKNOWN,
+                        offsetsTimeoutMs)
                 .exceptionally(failure -> Offsets.UNKNOWN);
     }
 

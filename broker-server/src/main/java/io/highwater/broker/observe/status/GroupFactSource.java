@@ -21,6 +21,7 @@ import io.highwater.coordination.history.GroupHistory;
 import io.highwater.coordination.history.GroupProgress;
 import io.highwater.coordination.history.MemberName;
 import io.highwater.coordination.history.Phrases;
+import io.highwater.scheduling.Clock;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +42,7 @@ final class GroupFactSource {
     private static final long REPEATED_WITHIN_MS = 60_000;
 
     private final CoordinatedGroups groups;
+    private final Clock clock;
     private final GroupHistory history;
     private final TrafficMetrics traffic;
     private final UnfinishedRecords unfinished;
@@ -52,10 +54,12 @@ final class GroupFactSource {
             TrafficMetrics traffic,
             UnfinishedRecords unfinished,
             CommitMarks marks,
-            Supplier<ClusterImage> image) {
+            Supplier<ClusterImage> image,
+            Clock clock) {
+        this.clock = clock;
         this.image = image;
         this.marks = marks;
-        this.groups = new CoordinatedGroups(coordination);
+        this.groups = new CoordinatedGroups(coordination, clock);
         this.history = coordination.history();
         this.traffic = traffic;
         this.unfinished = unfinished;
@@ -68,7 +72,7 @@ final class GroupFactSource {
         }
         return groups.matching(id -> query.group() == null || query.group().equals(id))
                 .thenApply(listing -> {
-                    long nowMs = System.currentTimeMillis();
+                    long nowMs = clock.wallMs();
                     var commits = traffic.commits().since(nowMs - REPEATED_WITHIN_MS);
                     List<GroupDetails> found = listing.groups().stream()
                             .map(group -> details(
@@ -95,7 +99,7 @@ final class GroupFactSource {
                         || query.topic().equals(each.partition().topic()))
                 .limit(MAX_UNFINISHED)
                 .toList();
-        List<OffsetAnswer> answers = traffic.offsetAnswers().recent(System.currentTimeMillis()).stream()
+        List<OffsetAnswer> answers = traffic.offsetAnswers().recent(clock.wallMs()).stream()
                 .filter(each -> query.topic() == null || query.topic().equals(each.topic()))
                 .filter(each -> query.group() == null
                         || each.group().isEmpty()
@@ -113,7 +117,7 @@ final class GroupFactSource {
     }
 
     private List<Note> notes(GroupQuery query, List<GroupDetails> found) {
-        long nowMs = System.currentTimeMillis();
+        long nowMs = clock.wallMs();
         ClusterImage now = image.get();
         String topic = query.topic();
         if (topic != null) {

@@ -78,7 +78,7 @@ public final class GroupLagSource implements GroupMetrics.View {
             Peers peers,
             Clock clock) {
         this.groups = groups;
-        this.local = new CoordinatedGroups(groups, Integer.MAX_VALUE, Integer.MAX_VALUE, OFFSETS_TIMEOUT_MS, 0);
+        this.local = new CoordinatedGroups(groups, Integer.MAX_VALUE, Integer.MAX_VALUE, OFFSETS_TIMEOUT_MS, 0, clock);
         this.partitions = partitions;
         this.elsewhere = new RemoteLag(nodeId, image, peers, clock::monotonicMs);
         this.clock = clock;

@@ -20,7 +20,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -58,7 +57,7 @@ public final class LogOutlines {
                                 .toList()),
                         workers)
                 .whenComplete((done, failure) -> places.release());
-        return answer.completeOnTimeout(replicas, MAX_WAIT_MS, TimeUnit.MILLISECONDS);
+        return partitions.clock().completeOnTimeout(answer, replicas, MAX_WAIT_MS);
     }
 
     private ReplicaAnswer withOutline(ReplicaAnswer answer) {
@@ -74,7 +73,7 @@ public final class LogOutlines {
                     state,
                     answer.error(),
                     answer.diskFull(),
-                    outline(partition, state, config.get(), System.currentTimeMillis()));
+                    outline(partition, state, config.get(), partitions.clock().wallMs()));
         } catch (IOException | RuntimeException unreadable) {
             return answer; // retention reads the same, and reports the failure
         }

@@ -9,7 +9,6 @@ import io.highwater.controlplane.TopicView;
 import io.highwater.coordination.group.GroupCoordination;
 import io.highwater.coordination.txn.TransactionCoordination;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /** Counts what this broker keeps. One thread, which waits for the coordinators. */
@@ -60,14 +59,15 @@ public final class StateCensus implements Supplier<StateCounts> {
                 replicas,
                 segments,
                 producers,
-                await(new CoordinatedGroups(groups).count(), last.groups()),
+                await(new CoordinatedGroups(groups, partitions.clock()).count(), last.groups()),
                 await(transactions.count(), last.transactionalIds()));
         return last;
     }
 
-    private static long await(CompletableFuture<Long> count, long otherwise) {
-        return count.exceptionally(failure -> otherwise)
-                .completeOnTimeout(otherwise, MAX_WAIT_MS, TimeUnit.MILLISECONDS)
+    private long await(CompletableFuture<Long> count, long otherwise) {
+        return partitions
+                .clock()
+                .completeOnTimeout(count.exceptionally(failure -> otherwise), otherwise, MAX_WAIT_MS)
                 .join();
     }
 }

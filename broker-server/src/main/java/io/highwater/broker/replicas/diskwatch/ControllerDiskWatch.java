@@ -15,14 +15,17 @@ import java.nio.file.Path;
  */
 public final class ControllerDiskWatch implements AutoCloseable {
     private final WatchedDisk watched;
+    private final Clock clock;
 
     private final Repeater thread;
-    private long lastTickMs = Clock.SYSTEM.monotonicMs();
+    private long lastTickMs;
 
     /** Starts its threads. */
-    public ControllerDiskWatch(Path metadataLogDirectory) {
-        watched = new WatchedDisk(new DirectoryDisk(metadataLogDirectory, () -> 0, Clock.SYSTEM), 1);
-        thread = new Repeater("highwater-disk-watch", this::onTick, () -> {});
+    public ControllerDiskWatch(Path metadataLogDirectory, Clock clock) {
+        this.clock = clock;
+        watched = new WatchedDisk(new DirectoryDisk(metadataLogDirectory, () -> 0, clock), 1, clock);
+        thread = new Repeater("highwater-disk-watch", this::onTick, () -> {}, clock);
+        lastTickMs = clock.monotonicMs();
         thread.start();
     }
 
@@ -37,7 +40,7 @@ public final class ControllerDiskWatch implements AutoCloseable {
     }
 
     private long onTick() {
-        long nowMs = Clock.SYSTEM.monotonicMs();
+        long nowMs = clock.monotonicMs();
         watched.onTick(nowMs - lastTickMs, false);
         lastTickMs = nowMs;
         return watched.isCalm() ? HealthLoop.CALM_TICK_MS : HealthLoop.TICK_MS;

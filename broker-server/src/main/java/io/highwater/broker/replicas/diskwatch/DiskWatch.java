@@ -25,7 +25,7 @@ public final class DiskWatch implements AutoCloseable {
 
     /** Starts the threads that wait for the disks. */
     public void start() {
-        partitions.disks().forEach(disk -> disks.add(new WatchedDisk(disk, disks.size() + 1)));
+        partitions.disks().forEach(disk -> disks.add(new WatchedDisk(disk, disks.size() + 1, partitions.clock())));
     }
 
     /** Whether rare ticks are enough. */

@@ -18,6 +18,7 @@ final class WatchedDisk {
     private static final long NONE = -1;
 
     private final DirectoryDisk disk;
+    private final Clock clock;
     private final DeviceCounter device;
     private final DiskHealth health = new DiskHealth();
     private final AtomicLong lastProbeMs = new AtomicLong(NONE);
@@ -28,15 +29,17 @@ final class WatchedDisk {
     private volatile long probeEveryMs = PROBE_EVERY_MS;
     private long movedBytes = NONE;
 
-    WatchedDisk(DirectoryDisk disk, int number) {
+    WatchedDisk(DirectoryDisk disk, int number, Clock clock) {
+        this.clock = clock;
         this.disk = disk;
         this.device = new DeviceCounter(disk.path());
         DiskProbe probe = new DiskProbe(disk.path());
-        probes = new Repeater("highwater-disk-probe-" + number, () -> run(probe), probe::close);
+        probes = new Repeater("highwater-disk-probe-" + number, () -> run(probe), probe::close, clock);
         writeBacks = new Repeater(
                 "highwater-write-back-" + number,
                 () -> disk.writeBack().round() ? WriteBack.ROUND_MS : Repeater.NEVER,
-                () -> {});
+                () -> {},
+                clock);
         disk.writeBack().whenDue(writeBacks::runWithin);
         probes.start();
         writeBacks.start();
@@ -62,9 +65,8 @@ final class WatchedDisk {
         boolean counts = isWaiting || health.state() != DiskHealth.State.WELL;
         long now = counts ? Math.max(deviceBytes(), disk.writeBack().writtenBytes()) : NONE;
         // A rare tick may find a probe that has only just begun.
-        long countedMs = isWaiting && health.isCalm()
-                ? Math.min(elapsedMs, Clock.SYSTEM.monotonicMs() - probeStartMs)
-                : elapsedMs;
+        long countedMs =
+                isWaiting && health.isCalm() ? Math.min(elapsedMs, clock.monotonicMs() - probeStartMs) : elapsedMs;
         health.onTick(countedMs, isWaiting, now == NONE || movedBytes == NONE ? 0 : Math.max(0, now - movedBytes));
         movedBytes = now;
         disk.setState(health.state());
@@ -83,12 +85,12 @@ final class WatchedDisk {
     }
 
     private long run(DiskProbe probe) {
-        probeStartMs = Clock.SYSTEM.monotonicMs();
+        probeStartMs = clock.monotonicMs();
         isProbing = true;
         disk.faults().beforeSync();
         probe.run();
         isProbing = false;
-        lastProbeMs.set(Clock.SYSTEM.monotonicMs() - probeStartMs);
+        lastProbeMs.set(clock.monotonicMs() - probeStartMs);
         return probeEveryMs;
     }
 }

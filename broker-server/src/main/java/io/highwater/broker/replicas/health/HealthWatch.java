@@ -19,7 +19,6 @@ import io.highwater.replication.health.HealthLoop;
 import io.highwater.replication.health.LocalBroker;
 import io.highwater.replication.health.Reports;
 import io.highwater.replication.health.Verdict;
-import io.highwater.scheduling.Clock;
 import io.highwater.scheduling.Repeater;
 import io.vertx.core.Future;
 import java.util.List;
@@ -97,8 +96,9 @@ public final class HealthWatch implements LocalBroker, AutoCloseable {
         disks.start();
         report(Verdict.WELL);
         int sessionTimeoutMs = config.current().getInt("broker.session.timeout.ms");
-        HealthLoop loop = new HealthLoop(nodeId, sessionTimeoutMs, this, own.links(), Clock.SYSTEM.monotonicMs());
-        thread = new Repeater("highwater-health-watch", () -> onTick(loop), () -> {});
+        HealthLoop loop = new HealthLoop(
+                nodeId, sessionTimeoutMs, this, own.links(), partitions.clock().monotonicMs());
+        thread = new Repeater("highwater-health-watch", () -> onTick(loop), () -> {}, partitions.clock());
         thread.start();
     }
 
@@ -116,7 +116,7 @@ public final class HealthWatch implements LocalBroker, AutoCloseable {
     }
 
     private long onTick(HealthLoop loop) {
-        long nowMs = Clock.SYSTEM.monotonicMs();
+        long nowMs = partitions.clock().monotonicMs();
         ClusterImage image = controlPlane.image();
         if (image != lastImage) {
             lastImage = image;
@@ -127,7 +127,7 @@ public final class HealthWatch implements LocalBroker, AutoCloseable {
 
     @Override
     public Overview overview() {
-        return replicas.overview(Clock.SYSTEM.wallMs());
+        return replicas.overview(partitions.clock().wallMs());
     }
 
     @Override

@@ -29,6 +29,7 @@ public final class OwnHealth implements Membership {
     private static final long RECENT_DOUBT_MS = 10_000;
 
     private final ControlPlane controlPlane;
+    private final Clock clock;
     private final Supplier<List<Integer>> refusingBrokers;
     private final Membership registered;
     private final FollowerLinks links = new FollowerLinks();
@@ -51,7 +52,8 @@ public final class OwnHealth implements Membership {
             @Nullable String whyNotReady) {}
 
     /** The supplier lists the brokers that refuse the login of this one. */
-    public OwnHealth(ControlPlane controlPlane, Supplier<List<Integer>> refusingBrokers) {
+    public OwnHealth(ControlPlane controlPlane, Supplier<List<Integer>> refusingBrokers, Clock clock) {
+        this.clock = clock;
         this.controlPlane = controlPlane;
         this.refusingBrokers = refusingBrokers;
         this.registered = new ImageMembership(controlPlane::image);
@@ -62,7 +64,7 @@ public final class OwnHealth implements Membership {
     }
 
     void set(Latest now) {
-        long nowMs = Clock.SYSTEM.monotonicMs();
+        long nowMs = clock.monotonicMs();
         if (mayBeReplaced(nowMs)) {
             recentDoubtUntilMs = nowMs + RECENT_DOUBT_MS;
         }
@@ -137,13 +139,13 @@ public final class OwnHealth implements Membership {
 
     /** Whether that broker drops out again and again, and has not yet served for long enough since. */
     public boolean flaps(int brokerId) {
-        long nowMs = Clock.SYSTEM.monotonicMs();
+        long nowMs = clock.monotonicMs();
         return history.setbacks(brokerId, nowMs) >= FLAPS_FROM && !history.isSteady(brokerId, nowMs);
     }
 
     /** Whether it stops or {@link #mayBeReplaced}, or that was so a moment ago. Hot. */
     public boolean wasInDoubt() {
-        long nowMs = Clock.SYSTEM.monotonicMs();
+        long nowMs = clock.monotonicMs();
         return isStopping || nowMs < recentDoubtUntilMs || mayBeReplaced(nowMs);
     }
 
@@ -166,7 +168,7 @@ public final class OwnHealth implements Membership {
     @Override
     public boolean isSilent(int brokerId) {
         Set<Integer> silent = latest.verdict().silentFollowers();
-        return !silent.isEmpty() && silent.contains(brokerId) && links.isOverdue(brokerId, Clock.SYSTEM.monotonicMs());
+        return !silent.isEmpty() && silent.contains(brokerId) && links.isOverdue(brokerId, clock.monotonicMs());
     }
 
     @Override

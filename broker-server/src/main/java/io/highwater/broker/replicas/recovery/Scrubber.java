@@ -4,6 +4,7 @@ import io.highwater.broker.metrics.ScrubMetrics;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.partition.RoleListener;
 import io.highwater.scheduling.Clock;
+import io.highwater.scheduling.PendingTasks;
 import io.highwater.scheduling.RateBucket;
 import io.highwater.scheduling.ThreadPool;
 import io.highwater.storage.damage.Damage;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
@@ -68,6 +70,7 @@ public final class Scrubber implements RoleListener, AutoCloseable {
     private final ExecutorService rounds =
             ThreadPool.single("highwater-scrub", 1).droppingLateTasks();
     private final ExecutorService urgent;
+    private volatile Executor checks;
     private final CountDownLatch closed = new CountDownLatch(1);
     private final LongAdder checkedBytes = new LongAdder();
     private final LongAdder suspicions = new LongAdder();
@@ -95,12 +98,18 @@ public final class Scrubber implements RoleListener, AutoCloseable {
     /** @param urgent checks suspicions */
     public Scrubber(LongSupplier intervalMs, LongSupplier bytesPerSecond, Clock clock, ExecutorService urgent) {
         this.urgent = urgent;
+        this.checks = urgent;
         this.intervalMs = intervalMs;
         this.bytesPerSecond = bytesPerSecond;
         this.clock = clock;
         this.forRounds = RateBucket.empty((double) bytesPerSecond.getAsLong(), BURST_SECONDS, nowNanos());
         this.forFetches = RateBucket.empty((double) bytesPerSecond.getAsLong(), BURST_SECONDS, nowNanos());
         this.filter = new SuspicionFilter(clock);
+    }
+
+    /** Counts the checks of suspicions there. To be called before the logs are opened. */
+    public void countChecksIn(PendingTasks pending) {
+        checks = pending.counting(urgent);
     }
 
     /** For tests that damage new records. To be called before the logs are opened. */
@@ -265,7 +274,7 @@ public final class Scrubber implements RoleListener, AutoCloseable {
 
         @Override
         public void onWrongEpochs() {
-            urgent.execute(() -> {
+            checks.execute(() -> {
                 String change = partition.maintenance().correctEpochs();
                 if (change != null) {
                     findings.increment();
@@ -298,7 +307,7 @@ public final class Scrubber implements RoleListener, AutoCloseable {
             var suspicion = new SuspicionFilter.Suspicion(
                     partition.topicPartition(), partition.log().segmentBaseOffset(offset), failed);
             if (filter.admit(suspicion)) {
-                urgent.execute(() -> run(suspicion, check));
+                checks.execute(() -> run(suspicion, check));
             }
         }
 

@@ -11,6 +11,7 @@ import io.highwater.broker.limits.memory.MemoryBudget;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.ImageBuilder;
 import io.highwater.controlplane.TopicView;
+import io.highwater.scheduling.Clock;
 import io.vertx.core.Future;
 import java.util.HashSet;
 import java.util.List;
@@ -177,7 +178,7 @@ class CreateHandlersTest {
                     return serving.contains(partition.topic() + "-" + partition.index());
                 },
                 later,
-                new LongWork(MemoryBudget.ofProcess())));
+                new LongWork(MemoryBudget.ofProcess(Clock.SYSTEM))));
     }
 
     private void lookAgain() {

@@ -10,6 +10,7 @@ import io.highwater.broker.config.LiveConfig;
 import io.highwater.broker.limits.memory.MemoryBudget;
 import io.highwater.controlplane.ImageBuilder;
 import io.highwater.controlplane.access.AuthorizedOperations;
+import io.highwater.scheduling.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -160,7 +161,7 @@ class DescribeHandlersTest {
                 controlPlane,
                 partition -> true,
                 (delay, task) -> {},
-                new LongWork(MemoryBudget.ofProcess()));
+                new LongWork(MemoryBudget.ofProcess(Clock.SYSTEM)));
     }
 
     private static DescribeTopicPartitionsRequestData named(String... names) {

@@ -20,6 +20,7 @@ import io.highwater.controlplane.TopicView;
 import io.highwater.controlplane.access.AuthorizedOperations;
 import io.highwater.coordination.group.GroupCoordination;
 import io.highwater.coordination.group.ShareGroupServices;
+import io.highwater.scheduling.Clock;
 import io.highwater.wire.frame.PreEncodedMessage;
 import io.vertx.core.Future;
 import java.time.Duration;
@@ -403,7 +404,7 @@ class MetadataHandlerTest {
                 controlPlane,
                 leaders,
                 later,
-                new LongWork(MemoryBudget.ofProcess()));
+                new LongWork(MemoryBudget.ofProcess(Clock.SYSTEM)));
         try (GroupCoordination groups = new GroupCoordination(
                 1, Map.of(), new OneStatePartition(), (member, described) -> true, ShareGroupServices.NONE)) {
             return new MetadataHandler(

@@ -14,6 +14,7 @@ import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.ImageBuilder;
 import io.highwater.controlplane.ImageChanges;
 import io.highwater.controlplane.access.Authorizer;
+import io.highwater.scheduling.Clock;
 import io.highwater.wire.api.ListenerRole;
 import io.vertx.core.Future;
 import java.util.List;
@@ -50,7 +51,11 @@ class AlterConfigsHandlersTest {
             .config(BROKER, Map.of("log.cleanup.policy", "compact"))
             .build());
     private final ConfigsServices needs = new ConfigsServices(
-            config, controlPlane, new LongWork(MemoryBudget.ofProcess()), Runnable::run, ListenerRole.BROKER);
+            config,
+            controlPlane,
+            new LongWork(MemoryBudget.ofProcess(Clock.SYSTEM)),
+            Runnable::run,
+            ListenerRole.BROKER);
     private final IncrementalAlterConfigsHandler handler = new IncrementalAlterConfigsHandler(needs);
 
     @ParameterizedTest(name = "{1} {2}={3} of {0}: {4}")
@@ -153,7 +158,7 @@ class AlterConfigsHandlersTest {
                 (IncrementalAlterConfigsResponseData) new IncrementalAlterConfigsHandler(new ConfigsServices(
                                 wide,
                                 controlPlane,
-                                new LongWork(MemoryBudget.ofProcess()),
+                                new LongWork(MemoryBudget.ofProcess(Clock.SYSTEM)),
                                 Runnable::run,
                                 ListenerRole.BROKER))
                         .handle(Requests.request(ApiKeys.INCREMENTAL_ALTER_CONFIGS, 1, body), body)
@@ -168,7 +173,7 @@ class AlterConfigsHandlersTest {
         IncrementalAlterConfigsHandler ofClass = new IncrementalAlterConfigsHandler(new ConfigsServices(
                 TestCluster.config(Map.of("group.streams.assignors", sticky)),
                 controlPlane,
-                new LongWork(MemoryBudget.ofProcess()),
+                new LongWork(MemoryBudget.ofProcess(Clock.SYSTEM)),
                 Runnable::run,
                 ListenerRole.BROKER));
         controllerSays(ConfigResource.Type.GROUP, "g", Errors.NONE, null);

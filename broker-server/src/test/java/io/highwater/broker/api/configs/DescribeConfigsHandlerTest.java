@@ -11,6 +11,7 @@ import io.highwater.broker.api.UnanswerableException;
 import io.highwater.broker.config.LiveConfig;
 import io.highwater.broker.limits.memory.MemoryBudget;
 import io.highwater.controlplane.ImageBuilder;
+import io.highwater.scheduling.Clock;
 import io.highwater.wire.api.ListenerRole;
 import io.highwater.wire.frame.PreEncodedMessage;
 import io.vertx.core.Future;
@@ -61,7 +62,11 @@ class DescribeConfigsHandlerTest {
             .build());
 
     private final DescribeConfigsHandler handler = new DescribeConfigsHandler(new ConfigsServices(
-            config, controlPlane, new LongWork(MemoryBudget.ofProcess()), Runnable::run, ListenerRole.BROKER));
+            config,
+            controlPlane,
+            new LongWork(MemoryBudget.ofProcess(Clock.SYSTEM)),
+            Runnable::run,
+            ListenerRole.BROKER));
 
     DescribeConfigsHandlerTest() {
         config.applyDynamic(Map.of("min.insync.replicas", "1"), Map.of());
@@ -144,7 +149,7 @@ class DescribeConfigsHandlerTest {
         ApiMessage answer = new DescribeConfigsHandler(new ConfigsServices(
                         ofClass,
                         controlPlane,
-                        new LongWork(MemoryBudget.ofProcess()),
+                        new LongWork(MemoryBudget.ofProcess(Clock.SYSTEM)),
                         Runnable::run,
                         ListenerRole.BROKER))
                 .handle(Requests.request(ApiKeys.DESCRIBE_CONFIGS, 4, body), body)
@@ -166,7 +171,7 @@ class DescribeConfigsHandlerTest {
         ApiMessage answer = new DescribeConfigsHandler(new ConfigsServices(
                         withUrl,
                         controlPlane,
-                        new LongWork(MemoryBudget.ofProcess()),
+                        new LongWork(MemoryBudget.ofProcess(Clock.SYSTEM)),
                         Runnable::run,
                         ListenerRole.BROKER))
                 .handle(Requests.request(ApiKeys.DESCRIBE_CONFIGS, 4, body), body)

@@ -8,6 +8,7 @@ import io.highwater.broker.api.Requests;
 import io.highwater.broker.api.TestCluster;
 import io.highwater.broker.limits.memory.MemoryBudget;
 import io.highwater.controlplane.ImageBuilder;
+import io.highwater.scheduling.Clock;
 import io.highwater.wire.api.ListenerRole;
 import java.util.List;
 import java.util.Map;
@@ -53,7 +54,7 @@ class ListConfigResourcesHandlerTest {
         return (ListConfigResourcesResponseData) new ListConfigResourcesHandler(new ConfigsServices(
                         TestCluster.config(Map.of()),
                         controlPlane,
-                        new LongWork(MemoryBudget.ofProcess()),
+                        new LongWork(MemoryBudget.ofProcess(Clock.SYSTEM)),
                         Runnable::run,
                         ListenerRole.BROKER))
                 .handle(Requests.request(ApiKeys.LIST_CONFIG_RESOURCES, version, body), body)

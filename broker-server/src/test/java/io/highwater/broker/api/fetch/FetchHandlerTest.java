@@ -25,6 +25,7 @@ import io.highwater.controlplane.access.Caller;
 import io.highwater.controlplane.access.ClientRequest;
 import io.highwater.replication.InSyncReplicasProposal;
 import io.highwater.replication.health.FollowerLinks;
+import io.highwater.scheduling.Clock;
 import io.highwater.storage.damage.Damage;
 import io.highwater.storage.log.AppendOrigin;
 import io.highwater.storage.producer.VerificationGuards;
@@ -103,14 +104,15 @@ class FetchHandlerTest {
                         () -> imageIsBroken ? null : node.image(),
                         node.clock,
                         node.disk,
-                        new AbortSearches(new LongWork(MemoryBudget.ofProcess()), node.disk),
+                        new AbortSearches(new LongWork(MemoryBudget.ofProcess(Clock.SYSTEM)), node.disk),
                         () -> 50_000_000,
                         ReadReplicas.leadersOnly(),
                         node.noThrottle(),
                         new TrafficMetrics(),
                         new Metrics(1, TestMetrics.USUAL).waits(),
                         () -> Runnable::run),
-                new FetchSessions(10, MemoryBudget.ofProcess().pool(Pool.FETCH_SESSIONS), node.clock::monotonicMs),
+                new FetchSessions(
+                        10, MemoryBudget.ofProcess(Clock.SYSTEM).pool(Pool.FETCH_SESSIONS), node.clock::monotonicMs),
                 new FollowerLinks());
     }
 

@@ -18,6 +18,7 @@ import io.highwater.broker.partition.RemoteLogs;
 import io.highwater.broker.replicas.TestNode;
 import io.highwater.controlplane.TopicView;
 import io.highwater.replication.health.FollowerLinks;
+import io.highwater.scheduling.Clock;
 import io.highwater.storage.log.SharedLog;
 import io.highwater.storage.producer.VerificationGuards;
 import io.highwater.storage.validation.ValidationBudget;
@@ -103,14 +104,15 @@ class RemoteFetchTest {
                         node::image,
                         node.clock,
                         node.disk,
-                        new AbortSearches(new LongWork(MemoryBudget.ofProcess()), node.disk),
+                        new AbortSearches(new LongWork(MemoryBudget.ofProcess(Clock.SYSTEM)), node.disk),
                         () -> 50_000_000,
                         ReadReplicas.leadersOnly(),
                         node.noThrottle(),
                         new TrafficMetrics(),
                         new Metrics(1, TestMetrics.USUAL).waits(),
                         () -> Runnable::run),
-                new FetchSessions(10, MemoryBudget.ofProcess().pool(Pool.FETCH_SESSIONS), node.clock::monotonicMs),
+                new FetchSessions(
+                        10, MemoryBudget.ofProcess(Clock.SYSTEM).pool(Pool.FETCH_SESSIONS), node.clock::monotonicMs),
                 new FollowerLinks());
     }
 

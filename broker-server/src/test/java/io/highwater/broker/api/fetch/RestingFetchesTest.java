@@ -18,6 +18,7 @@ import io.highwater.controlplane.PartitionView;
 import io.highwater.controlplane.TopicView;
 import io.highwater.harness.InMemory;
 import io.highwater.replication.health.FollowerLinks;
+import io.highwater.scheduling.Clock;
 import io.highwater.storage.producer.VerificationGuards;
 import io.highwater.storage.validation.ValidationBudget;
 import io.highwater.wire.frame.LeasedRecords;
@@ -159,7 +160,7 @@ class RestingFetchesTest {
             node = new TestNode(directory);
             node.readAtOnce();
             topic = node.create("orders", PARTITIONS);
-            MemoryBudget memory = MemoryBudget.ofProcess();
+            MemoryBudget memory = MemoryBudget.ofProcess(Clock.SYSTEM);
             sessions = new FetchSessions(10, memory.pool(Pool.FETCH_SESSIONS), node.clock::monotonicMs);
             FetchServices services = new FetchServices(
                     node.partitions,

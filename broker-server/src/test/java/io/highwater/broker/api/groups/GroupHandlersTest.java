@@ -16,6 +16,7 @@ import io.highwater.controlplane.access.Authorizer;
 import io.highwater.coordination.group.GroupCoordination;
 import io.highwater.coordination.group.ShareGroupServices;
 import io.highwater.coordination.runtime.StateTopicSettings;
+import io.highwater.scheduling.Clock;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
@@ -90,7 +91,8 @@ class GroupHandlersTest {
                                 .setErrorMessage("too few brokers"));
                 return CompletableFuture.completedFuture(answer);
             },
-            1000);
+            1000,
+            Clock.SYSTEM);
 
     private final StateTopicCreation transactionState = new StateTopicCreation(
             () -> new StateTopicSettings("__transaction_state", 50, (short) 3, Map.of()),
@@ -98,7 +100,8 @@ class GroupHandlersTest {
                 created.add((CreateTopicsRequestData) request);
                 return new CompletableFuture<>();
             },
-            1000);
+            1000,
+            Clock.SYSTEM);
 
     private final StateTopicCreation shareState = new StateTopicCreation(
             () -> new StateTopicSettings("__share_group_state", 50, (short) 3, Map.of()),
@@ -106,7 +109,8 @@ class GroupHandlersTest {
                 created.add((CreateTopicsRequestData) request);
                 return new CompletableFuture<>();
             },
-            1000);
+            1000,
+            Clock.SYSTEM);
 
     private final StateLimit limit = new StateLimit(1, () -> 0);
     private Authorizer authorizer = Authorizer.ALLOWS_EVERYTHING;

@@ -20,6 +20,7 @@ import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.ImageBuilder;
 import io.highwater.controlplane.ProducerIdBlock;
 import io.highwater.controlplane.TopicView;
+import io.highwater.scheduling.Clock;
 import io.highwater.storage.log.FetchedRecords;
 import io.highwater.storage.log.WritePreparation;
 import io.vertx.core.Future;
@@ -735,7 +736,7 @@ class RecordHandlersTest {
 
     private ListOffsetsResponseData listOffsets(int version, ListOffsetsRequestData body) {
         return handle(
-                new ListOffsetsHandler(node.partitions, node.disk, new LongWork(MemoryBudget.ofProcess())),
+                new ListOffsetsHandler(node.partitions, node.disk, new LongWork(MemoryBudget.ofProcess(Clock.SYSTEM))),
                 ApiKeys.LIST_OFFSETS,
                 version,
                 body,

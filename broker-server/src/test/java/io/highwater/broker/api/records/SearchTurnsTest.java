@@ -13,6 +13,7 @@ import io.highwater.broker.disk.DiskWorkers.Lane;
 import io.highwater.broker.limits.memory.MemoryBudget;
 import io.highwater.broker.replicas.TestNode;
 import io.highwater.controlplane.access.Authorizer;
+import io.highwater.scheduling.Clock;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.nio.file.Path;
@@ -34,8 +35,8 @@ class SearchTurnsTest {
         CompletableFuture<Boolean> busy = new CompletableFuture<>();
         Promise<Void> closed = Promise.promise();
         try (TestNode node = new TestNode(directory);
-                DiskWorkers disk = new DiskWorkers(1);
-                LongWork queue = new LongWork(MemoryBudget.ofProcess(), ms -> neverRuns -> {})) {
+                DiskWorkers disk = new DiskWorkers(1, Long.MAX_VALUE, Clock.SYSTEM);
+                LongWork queue = new LongWork(MemoryBudget.ofProcess(Clock.SYSTEM), ms -> neverRuns -> {})) {
             ListOffsetsHandler handler = new ListOffsetsHandler(node.partitions, disk, queue);
             node.create("t", 1);
             DirectoryDisk directoryDisk =

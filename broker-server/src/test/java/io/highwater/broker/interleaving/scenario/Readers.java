@@ -19,6 +19,7 @@ import io.highwater.broker.limits.quota.ReplicationThrottle;
 import io.highwater.broker.limits.quota.ThrottledCopies;
 import io.highwater.broker.metrics.TrafficMetrics;
 import io.highwater.replication.health.FollowerLinks;
+import io.highwater.scheduling.Clock;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,7 +45,7 @@ final class Readers {
     private static final int MAX_BYTES = 1 << 20;
     private static final int WAIT_MS = 500;
 
-    final MemoryBudget memory = MemoryBudget.ofProcess();
+    final MemoryBudget memory = MemoryBudget.ofProcess(Clock.SYSTEM);
     final AbortSearches searches;
 
     private final SweptNode node;

@@ -33,6 +33,7 @@ import io.highwater.controlplane.PartitionView;
 import io.highwater.controlplane.TopicView;
 import io.highwater.replication.InSyncReplicasProposal;
 import io.highwater.replication.recovery.LogExtent;
+import io.highwater.scheduling.Clock;
 import io.highwater.storage.dir.LogDirectory;
 import io.highwater.storage.validation.BatchValidator;
 import io.vertx.core.Future;
@@ -102,7 +103,7 @@ final class SweptNode implements ControllerRequests, PartitionEvents, PeerLogs {
         private final Map<String, DiskWorkers.Task> periodic = new HashMap<>();
 
         Workers() {
-            super(2);
+            super(2, Long.MAX_VALUE, Clock.SYSTEM);
         }
 
         @Override
@@ -133,7 +134,7 @@ final class SweptNode implements ControllerRequests, PartitionEvents, PeerLogs {
         listeners.add(partition -> latest = partition);
         Executor repairs = RecoveryServices.repairThread();
         partitions = new Partitions(
-                new LiveConfig(CONFIG),
+                new LiveConfig(CONFIG, Clock.SYSTEM),
                 this::image,
                 new PartitionServices(
                         ID,

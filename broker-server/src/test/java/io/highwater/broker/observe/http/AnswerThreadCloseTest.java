@@ -2,6 +2,7 @@ package io.highwater.broker.observe.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.scheduling.Clock;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -16,7 +17,7 @@ class AnswerThreadCloseTest {
         CompletableFuture<Boolean> wasInterrupted = new CompletableFuture<>();
         AtomicBoolean secondHasRun = new AtomicBoolean();
         Thread thread;
-        try (AnswerThread answers = new AnswerThread()) {
+        try (AnswerThread answers = new AnswerThread(Clock.SYSTEM)) {
             answers.execute(() -> {
                 running.complete(Thread.currentThread());
                 closed.join();

@@ -74,7 +74,9 @@ class HttpConnectionsTest {
         AtomicLong nowMs = new AtomicLong();
         AtomicLong stepMs = new AtomicLong(); // no time passes until the request has arrived
         int port = start(new HttpConnections(
-                new Limits(10, 50, 50, NEVER_MS, 10), MemoryBudget.ofProcess(), () -> nowMs.addAndGet(stepMs.get())));
+                new Limits(10, 50, 50, NEVER_MS, 10),
+                MemoryBudget.ofProcess(Clock.SYSTEM),
+                () -> nowMs.addAndGet(stepMs.get())));
         Socket waiting = connect(port);
         send(waiting, "GET /later HTTP/1.1\r\nHost: localhost\r\n\r\n");
         HttpServerResponse response = unanswered.poll(10, TimeUnit.SECONDS);
@@ -135,7 +137,7 @@ class HttpConnectionsTest {
     }
 
     private int start(Limits limits) {
-        return start(new HttpConnections(limits, MemoryBudget.ofProcess(), Clock.SYSTEM::monotonicMs));
+        return start(new HttpConnections(limits, MemoryBudget.ofProcess(Clock.SYSTEM), Clock.SYSTEM::monotonicMs));
     }
 
     private int start(HttpConnections connections) {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.highwater.broker.limits.memory.MemoryBudget;
 import io.highwater.broker.metrics.Metrics;
 import io.highwater.broker.metrics.TestMetrics;
+import io.highwater.scheduling.Clock;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -38,7 +39,7 @@ class HttpEndpointTest {
     private final Metrics metrics = new Metrics(1, TestMetrics.USUAL);
     private final AtomicReference<@Nullable String> notReady = new AtomicReference<>();
     private final HttpEndpoint endpoint = new HttpEndpoint(
-            vertx, metrics, notReady::get, HttpSecurity.NONE, null, List.of(), MemoryBudget.ofProcess());
+            vertx, metrics, notReady::get, HttpSecurity.NONE, null, List.of(), MemoryBudget.ofProcess(Clock.SYSTEM));
     private final int port = wait(endpoint.start(vertx.getOrCreateContext(), "127.0.0.1", 0));
 
     @AfterEach
@@ -71,7 +72,8 @@ class HttpEndpointTest {
     void listeningWaitsForTheLoopThatAccepts() throws Exception {
         HttpServer server =
                 wait(vertx.createHttpServer().requestHandler(request -> {}).listen(0, "127.0.0.1"));
-        var connections = new HttpConnections(HttpConnections.Limits.USUAL, MemoryBudget.ofProcess(), () -> 0);
+        var connections =
+                new HttpConnections(HttpConnections.Limits.USUAL, MemoryBudget.ofProcess(Clock.SYSTEM), () -> 0);
         CompletableFuture<Void> released = new CompletableFuture<>();
         AcceptingSocket.of(server).eventLoop().execute(released::join);
 
@@ -174,7 +176,13 @@ class HttpEndpointTest {
             throw new IllegalStateException("on purpose");
         }));
         HttpEndpoint other = new HttpEndpoint(
-                vertx, metrics, notReady::get, HttpSecurity.NONE, null, List.of(failing), MemoryBudget.ofProcess());
+                vertx,
+                metrics,
+                notReady::get,
+                HttpSecurity.NONE,
+                null,
+                List.of(failing),
+                MemoryBudget.ofProcess(Clock.SYSTEM));
         int otherPort = wait(other.start(vertx.getOrCreateContext(), "127.0.0.1", 0));
 
         assertThat(get(otherPort, "/").statusCode()).isEqualTo(500);
@@ -207,7 +215,13 @@ class HttpEndpointTest {
     void aTakenPortIsNamedInOneSentence() throws Exception {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Future<Integer> second = new HttpEndpoint(
-                            vertx, metrics, notReady::get, HttpSecurity.NONE, null, List.of(), MemoryBudget.ofProcess())
+                            vertx,
+                            metrics,
+                            notReady::get,
+                            HttpSecurity.NONE,
+                            null,
+                            List.of(),
+                            MemoryBudget.ofProcess(Clock.SYSTEM))
                     .start(vertx.getOrCreateContext(), "127.0.0.1", taken.getLocalPort());
 
             String inUse = catchThrowable(

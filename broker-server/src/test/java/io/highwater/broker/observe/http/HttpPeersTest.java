@@ -14,6 +14,7 @@ import io.highwater.broker.metrics.TestMetrics;
 import io.highwater.broker.net.Loopback;
 import io.highwater.broker.observe.status.BrokerStatus;
 import io.highwater.controlplane.BrokerView;
+import io.highwater.scheduling.Clock;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import io.vertx.core.Future;
@@ -55,7 +56,7 @@ class HttpPeersTest {
     private final List<String> received = new CopyOnWriteArrayList<>();
 
     private final Vertx vertx = Vertx.vertx();
-    private final AnswerThread thread = new AnswerThread();
+    private final AnswerThread thread = new AnswerThread(Clock.SYSTEM);
     private final HttpPeers peers = new HttpPeers(vertx.getOrCreateContext(), HttpSecurity.NONE, thread, "one");
     private final HttpEndpoint second = new HttpEndpoint(
             vertx,
@@ -76,8 +77,10 @@ class HttpPeersTest {
                         }
                     },
                     new WrongNode("one", 2),
-                    new LocalRoute(new BrokerStatus(2, "one", new Journal(() -> 5), new IsrHistory(() -> 5)), thread)),
-            MemoryBudget.ofProcess());
+                    new LocalRoute(
+                            new BrokerStatus(2, "one", new Journal(() -> 5), new IsrHistory(() -> 5), Clock.SYSTEM),
+                            thread)),
+            MemoryBudget.ofProcess(Clock.SYSTEM));
     private final int port = wait(second.start(vertx.getOrCreateContext(), "127.0.0.1", 0));
 
     @AfterEach
@@ -108,7 +111,7 @@ class HttpPeersTest {
                 security,
                 null,
                 local(),
-                MemoryBudget.ofProcess());
+                MemoryBudget.ofProcess(Clock.SYSTEM));
         HttpPeers caller = new HttpPeers(vertx.getOrCreateContext(), security, thread, "one");
         SecurityProtocol protocol = isEncrypted ? SecurityProtocol.SSL : SecurityProtocol.PLAINTEXT;
 
@@ -130,7 +133,7 @@ class HttpPeersTest {
     }
 
     private List<HttpRoutes> local() {
-        BrokerStatus status = new BrokerStatus(2, "one", new Journal(() -> 5), new IsrHistory(() -> 5));
+        BrokerStatus status = new BrokerStatus(2, "one", new Journal(() -> 5), new IsrHistory(() -> 5), Clock.SYSTEM);
         return List.of(new LocalRoute(status, thread));
     }
 

@@ -15,10 +15,12 @@ import io.highwater.broker.security.ListenerStores;
 import io.highwater.broker.security.RefusedClientLog;
 import io.highwater.broker.security.TestCertificate;
 import io.highwater.broker.security.TestCertificates;
+import io.highwater.broker.time.LoopTimers;
 import io.highwater.controlplane.access.Access;
 import io.highwater.controlplane.access.Authorizer;
 import io.highwater.controlplane.access.Caller;
 import io.highwater.controlplane.access.ClientRequest;
+import io.highwater.scheduling.Clock;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
 import java.io.IOException;
@@ -119,9 +121,10 @@ class HttpRightsTest {
                         new Metrics(1, TestMetrics.USUAL),
                         () -> null,
                         security,
-                        new HttpRights(vertx, logins, new ByName(), () -> isLoaded, 1, rules),
+                        new HttpRights(
+                                new LoopTimers(vertx, Clock.SYSTEM), logins, new ByName(), () -> isLoaded, 1, rules),
                         List.of(() -> List.of(Route.get("/broken", HttpRightsTest::failOnPurpose))),
-                        MemoryBudget.ofProcess())
+                        MemoryBudget.ofProcess(Clock.SYSTEM))
                 .start(vertx.getOrCreateContext(), "127.0.0.1", 0)
                 .toCompletionStage()
                 .toCompletableFuture()
@@ -207,7 +210,8 @@ class HttpRightsTest {
         InetAddress here = InetAddress.getLoopbackAddress();
         for (boolean isInterBroker : List.of(false, true)) {
             for (Authorizer acls : List.of(Authorizer.ALLOWS_EVERYTHING, new ByName())) {
-                HttpRights rights = new HttpRights(vertx, logins, acls, () -> true, 1, WITH_ACLS);
+                HttpRights rights =
+                        new HttpRights(new LoopTimers(vertx, Clock.SYSTEM), logins, acls, () -> true, 1, WITH_ACLS);
                 Caller caller = new Caller(KafkaPrincipal.ANONYMOUS, here, "INSIDE", SecurityProtocol.SSL);
 
                 assertThat(rights.ticketFor(new HttpRights.Question(caller, acls), isInterBroker) != null)
@@ -247,7 +251,7 @@ class HttpRightsTest {
             node.start(
                     () -> List.of(Route.get("/", request -> HttpEndpoint.answerReadiness(request, null))),
                     new HttpRights(
-                            node.vertx, logins, new ByName(), () -> arrived.incrementAndGet() > 0, 1, WITH_ACLS));
+                            new LoopTimers(node.vertx, Clock.SYSTEM), logins, new ByName(), () -> arrived.incrementAndGet() > 0, 1, WITH_ACLS));
             List<Socket> fleet = new ArrayList<>();
             for (int i = 0; i < 100; i++) {
                 String login = "Authorization: " + basic(SlowPasswords.USER + ":" + i) + "\r\nHost:";

@@ -10,6 +10,7 @@ import io.highwater.broker.limits.memory.MemoryBudget;
 import io.highwater.broker.metrics.Metrics;
 import io.highwater.broker.metrics.TestMetrics;
 import io.highwater.broker.security.TlsLimits;
+import io.highwater.scheduling.Clock;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import io.vertx.core.Future;
@@ -119,7 +120,7 @@ class HttpSecurityTest {
                 security,
                 null,
                 List.of(),
-                MemoryBudget.ofProcess());
+                MemoryBudget.ofProcess(Clock.SYSTEM));
     }
 
     private static String statusFor(int port, String path, String host) throws IOException {
@@ -162,7 +163,13 @@ class HttpSecurityTest {
     void aNewCertificateInTheSameFilesIsUsed(@TempDir Path directory) throws Exception {
         certificate(directory);
         HttpEndpoint http = new HttpEndpoint(
-                vertx, metrics, () -> null, withCertificate(directory), null, List.of(), MemoryBudget.ofProcess());
+                vertx,
+                metrics,
+                () -> null,
+                withCertificate(directory),
+                null,
+                List.of(),
+                MemoryBudget.ofProcess(Clock.SYSTEM));
         int port = wait(http.start(vertx.getOrCreateContext(), "127.0.0.1", 0));
         HttpClient client = trusting(certificate(directory));
 
@@ -188,7 +195,13 @@ class HttpSecurityTest {
     void aCertificateWithoutItsKeyIsNotUsed(@TempDir Path directory) throws Exception {
         X509Bundle old = certificate(directory);
         HttpEndpoint http = new HttpEndpoint(
-                vertx, metrics, () -> null, withCertificate(directory), null, List.of(), MemoryBudget.ofProcess());
+                vertx,
+                metrics,
+                () -> null,
+                withCertificate(directory),
+                null,
+                List.of(),
+                MemoryBudget.ofProcess(Clock.SYSTEM));
         int port = wait(http.start(vertx.getOrCreateContext(), "127.0.0.1", 0));
         certificate(directory);
         Files.writeString(directory.resolve("key.pem"), old.getPrivateKeyPEM());
@@ -255,7 +268,8 @@ class HttpSecurityTest {
     }
 
     private int start(HttpSecurity security) {
-        return wait(new HttpEndpoint(vertx, metrics, () -> null, security, null, List.of(), MemoryBudget.ofProcess())
+        return wait(new HttpEndpoint(
+                        vertx, metrics, () -> null, security, null, List.of(), MemoryBudget.ofProcess(Clock.SYSTEM))
                 .start(vertx.getOrCreateContext(), "127.0.0.1", 0));
     }
 

@@ -10,6 +10,7 @@ import io.highwater.broker.inspection.journal.IsrHistory;
 import io.highwater.broker.inspection.journal.Journal;
 import io.highwater.broker.limits.memory.Pool;
 import io.highwater.broker.observe.status.BrokerStatus;
+import io.highwater.scheduling.Clock;
 import java.io.IOException;
 import java.net.Socket;
 import java.util.Collections;
@@ -25,7 +26,7 @@ class LocalRouteTest {
 
     @BeforeEach
     void start() {
-        BrokerStatus status = new BrokerStatus(2, "one", new Journal(() -> 5), new IsrHistory(() -> 5));
+        BrokerStatus status = new BrokerStatus(2, "one", new Journal(() -> 5), new IsrHistory(() -> 5), Clock.SYSTEM);
         node.start(new LocalRoute(status, node.thread));
     }
 

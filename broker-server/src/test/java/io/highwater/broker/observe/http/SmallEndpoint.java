@@ -49,8 +49,8 @@ final class SmallEndpoint implements AutoCloseable {
         }
     };
 
-    final MemoryBudget memory = new MemoryBudget(8L * POOL_BYTES, STANDING, MemoryBudget.NEXT_TICK);
-    final AnswerThread thread = new AnswerThread();
+    final MemoryBudget memory = new MemoryBudget(8L * POOL_BYTES, STANDING, Clock.SYSTEM.delayed(MemoryBudget.TICK_MS));
+    final AnswerThread thread = new AnswerThread(Clock.SYSTEM);
     final Metrics metrics = new Metrics(1, TestMetrics.USUAL);
     final Vertx vertx = Vertx.vertx();
 

@@ -18,6 +18,7 @@ import io.highwater.broker.time.SkippingClock;
 import io.highwater.controlplane.BrokerView;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.ImageBuilder;
+import io.highwater.scheduling.Clock;
 import io.netty.util.concurrent.EventExecutor;
 import io.vertx.core.Vertx;
 import io.vertx.core.internal.VertxInternal;
@@ -66,8 +67,8 @@ abstract class FetchersFixture {
     final AtomicInteger checksBeforeRegistration = new AtomicInteger();
     volatile long bytesPerSecond = ReplicationThrottle.UNLIMITED;
     final AtomicBoolean failsOnce = new AtomicBoolean();
-    final LiveConfig config = new LiveConfig(config());
-    final MemoryPool memory = MemoryBudget.ofProcess().pool(Pool.REPLICATION);
+    final LiveConfig config = new LiveConfig(config(), Clock.SYSTEM);
+    final MemoryPool memory = MemoryBudget.ofProcess(Clock.SYSTEM).pool(Pool.REPLICATION);
     TestNode node;
     ScriptedLeader leader;
     ReplicaFetchers fetchers;

@@ -22,6 +22,7 @@ import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.ImageBuilder;
 import io.highwater.controlplane.PeerAddresses;
 import io.highwater.controlplane.access.ErrorAnswers;
+import io.highwater.scheduling.Clock;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.DataInputStream;
@@ -358,7 +359,8 @@ class SecuredPeerTest {
                         OTHER, 1, Uuid.randomUuid(), false, false, null, Map.of("INSIDE", endpoint), List.of()))
                 .build();
         renewals = new Certificates(config, clock);
-        peers = new PeerConnector(vertx, new LiveConfig(config), renewals, () -> image, PeerAddresses.NONE);
+        peers = new PeerConnector(
+                vertx, new LiveConfig(config, Clock.SYSTEM), renewals, () -> image, PeerAddresses.NONE, Clock.SYSTEM);
         requests = new PeerRequests("test", vertx, config, peers);
     }
 

@@ -9,6 +9,7 @@ import io.highwater.broker.cli.client.BrokerConnections;
 import io.highwater.broker.cli.client.ClusterConnection;
 import io.highwater.broker.cli.client.ClusterConnection.Cluster;
 import io.highwater.broker.cluster.balance.state.MoveJson;
+import io.highwater.scheduling.Clock;
 import io.highwater.scheduling.ThreadPool;
 import io.highwater.scheduling.Threads;
 import java.io.IOException;
@@ -142,10 +143,10 @@ final class BackupAttempt implements AutoCloseable {
             });
             link.thread.shutdown();
         }
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(2);
+        long deadline = Clock.SYSTEM.nanos() + TimeUnit.SECONDS.toNanos(2);
         try {
             for (Link link : links) {
-                var unused = link.thread.awaitTermination(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+                var unused = link.thread.awaitTermination(deadline - Clock.SYSTEM.nanos(), TimeUnit.NANOSECONDS);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -1,5 +1,6 @@
 package io.highwater.broker.cli.demo;
 
+import io.highwater.scheduling.Clock;
 import io.highwater.scheduling.Threads;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -24,9 +25,8 @@ public final class DemoSignal {
 
     /** Whether a signal has ended the demo. Its thread is not interrupted after this call. */
     public boolean hasCome() {
-        boolean hasCome = signalled
-                .completeOnTimeout(false, MAX_DELAY_MS, TimeUnit.MILLISECONDS)
-                .join();
+        boolean hasCome =
+                Clock.SYSTEM.completeOnTimeout(signalled, false, MAX_DELAY_MS).join();
         synchronized (this) {
             boolean unused = Thread.interrupted();
         }
@@ -44,7 +44,8 @@ public final class DemoSignal {
             }
         }
         Runtime.getRuntime()
-                .halt(exitCode.completeOnTimeout(1, MAX_CLEAN_UP_MINUTES, TimeUnit.MINUTES)
+                .halt(Clock.SYSTEM
+                        .completeOnTimeout(exitCode, 1, TimeUnit.MINUTES.toMillis(MAX_CLEAN_UP_MINUTES))
                         .join());
     }
 }

@@ -1,5 +1,6 @@
 package io.highwater.broker.cli.demo;
 
+import io.highwater.scheduling.Clock;
 import io.highwater.scheduling.Threads;
 import java.time.Duration;
 import java.time.Instant;
@@ -48,7 +49,7 @@ public final class DemoTraffic {
     private static void run(DemoCluster cluster, String clusterId) throws ExecutionException, InterruptedException {
         // The first process of a container has no parent.
         ProcessHandle owner = ProcessHandle.current().parent().orElse(ProcessHandle.current());
-        Instant deadline = Instant.now().plus(MAX_START);
+        Instant deadline = Clock.SYSTEM.now().plus(MAX_START);
         cluster.prepare(clusterId, deadline);
         Map<String, Supplier<DemoClient>> clients = clients(cluster);
         CountDownLatch working = new CountDownLatch(clients.size());
@@ -58,7 +59,7 @@ public final class DemoTraffic {
                 .toList();
         Runtime.getRuntime().addShutdownHook(Threads.create("demo-stop", () -> stop(threads)));
         threads.forEach(Thread::start);
-        if (!working.await(Duration.between(Instant.now(), deadline).toMillis(), TimeUnit.MILLISECONDS)) {
+        if (!working.await(Duration.between(Clock.SYSTEM.now(), deadline).toMillis(), TimeUnit.MILLISECONDS)) {
             throw new KafkaException(working.getCount() + " of them did nothing for " + MAX_START.toSeconds() + " s");
         }
         System.out.println(WORKING);
@@ -70,10 +71,10 @@ public final class DemoTraffic {
     /** Lets the consumers leave their groups. Otherwise those of the next start wait 45 s for their partitions. */
     private static void stop(List<Thread> threads) {
         isStopping = true;
-        long deadlineNs = System.nanoTime() + MAX_STOP.toNanos();
+        long deadlineNs = Clock.SYSTEM.nanos() + MAX_STOP.toNanos();
         try {
             for (Thread thread : threads) {
-                TimeUnit.NANOSECONDS.timedJoin(thread, deadlineNs - System.nanoTime());
+                TimeUnit.NANOSECONDS.timedJoin(thread, deadlineNs - Clock.SYSTEM.nanos());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -103,7 +104,7 @@ public final class DemoTraffic {
             while (!isStopping) {
                 try (DemoClient client = newClient.get()) {
                     while (!isStopping) {
-                        if (client.step(System.currentTimeMillis()) && !hasWorked) {
+                        if (client.step(Clock.SYSTEM.wallMs()) && !hasWorked) {
                             hasWorked = true;
                             working.countDown();
                         }
@@ -111,7 +112,7 @@ public final class DemoTraffic {
                     }
                 } catch (ExecutionException | RuntimeException e) {
                     if (++failures <= MAX_PRINTED_FAILURES) {
-                        System.err.println(Instant.now() + " the client " + name + " starts again after " + e);
+                        System.err.println(Clock.SYSTEM.now() + " the client " + name + " starts again after " + e);
                     }
                 }
                 Thread.sleep(PAUSE_MS);

@@ -1,11 +1,12 @@
 package io.highwater.broker.cli.local;
 
+import io.highwater.scheduling.Clock;
+import io.highwater.scheduling.Threads;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.Charset;
 import java.nio.file.Path;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** A short program that has run to its end. An interrupt does not cut it short. */
@@ -17,9 +18,7 @@ record ToolRun(boolean succeeded, String output) {
     /** The input must fit into a pipe. */
     static ToolRun of(ProcessBuilder command, String input) throws IOException {
         Process process = command.start();
-        CompletableFuture<Process> end = process.onExit()
-                .orTimeout(MAX_MINUTES, TimeUnit.MINUTES)
-                .exceptionallyCompose(timeout -> process.destroyForcibly().onExit());
+        Runnable cancelKill = Clock.SYSTEM.after(TimeUnit.MINUTES.toMillis(MAX_MINUTES), process::destroyForcibly);
         try (OutputStream in = process.getOutputStream()) {
             if (!input.isEmpty()) {
                 in.write(input.getBytes(CHARSET));
@@ -27,7 +26,9 @@ record ToolRun(boolean succeeded, String output) {
         }
         try (InputStream out = process.getInputStream()) {
             String output = new String(out.readAllBytes(), CHARSET);
-            return new ToolRun(end.join().exitValue() == 0, output);
+            return new ToolRun(Threads.awaitExit(process) == 0, output);
+        } finally {
+            cancelKill.run();
         }
     }
 

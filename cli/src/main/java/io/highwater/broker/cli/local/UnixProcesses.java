@@ -1,5 +1,6 @@
 package io.highwater.broker.cli.local;
 
+import io.highwater.scheduling.Clock;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -60,11 +61,11 @@ final class UnixProcesses implements NodeProcesses {
 
     /** Java's own answer is cut after 4 KiB. A process has no command line while it replaces its program, or ends. */
     private static String commandOf(ProcessHandle process) throws IOException {
-        long deadlineNs = System.nanoTime() + MAX_WITHOUT_COMMAND.toNanos();
+        long deadlineNs = Clock.SYSTEM.nanos() + MAX_WITHOUT_COMMAND.toNanos();
         while (true) {
             String command = HAS_PROC ? proc(process, "cmdline").replace('\0', ' ') : ps(process, "command=");
             boolean isKnown = !command.isEmpty() && !command.startsWith("(");
-            if (isKnown || stateOf(process).matches("([ZX].*)?") || System.nanoTime() - deadlineNs > 0) {
+            if (isKnown || stateOf(process).matches("([ZX].*)?") || Clock.SYSTEM.nanos() - deadlineNs > 0) {
                 return command;
             }
             LockSupport.parkNanos(PAUSE.toNanos());

@@ -10,6 +10,7 @@ import ch.qos.logback.core.filter.Filter;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import ch.qos.logback.core.spi.FilterReply;
 import io.highwater.broker.config.KafkaLoggers;
+import io.highwater.scheduling.Clock;
 import java.util.List;
 import org.slf4j.Logger;
 
@@ -97,7 +98,7 @@ public final class Logging extends ContextAwareBase implements Configurator {
         encoder.setContext(context);
         encoder.setPattern(PATTERN);
         encoder.start();
-        ConsoleAppender<ILoggingEvent> console = new LimitedConsole(System::nanoTime);
+        ConsoleAppender<ILoggingEvent> console = new LimitedConsole(Clock.SYSTEM::nanos);
         console.setContext(context);
         console.setTarget(target);
         console.setEncoder(encoder);

@@ -5,13 +5,13 @@ import io.highwater.broker.boot.StartingBroker;
 import io.highwater.broker.cli.apply.Batches;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.controlplane.access.NodeRights;
+import io.highwater.scheduling.Clock;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -175,7 +175,7 @@ final class ControllerWrites {
             }
             broker.await(
                     () -> "another attempt to reach the controller",
-                    new CompletableFuture<Boolean>().completeOnTimeout(true, PAUSE_MS, TimeUnit.MILLISECONDS));
+                    Clock.SYSTEM.completeOnTimeout(new CompletableFuture<Boolean>(), true, PAUSE_MS));
         }
     }
 

@@ -1,6 +1,7 @@
 package io.highwater.broker.cli.records;
 
 import io.highwater.coordination.history.Phrases;
+import io.highwater.scheduling.Clock;
 import java.io.PrintStream;
 import java.util.concurrent.TimeUnit;
 
@@ -10,7 +11,7 @@ final class Progress implements AutoCloseable {
 
     private final PrintStream err;
     private final boolean isShown;
-    private long shownNanos = System.nanoTime();
+    private long shownNanos = Clock.SYSTEM.nanos();
     private int width;
 
     Progress(PrintStream err, boolean isShown) {
@@ -19,8 +20,8 @@ final class Progress implements AutoCloseable {
     }
 
     void show(long records, long bytes) {
-        if (isShown && System.nanoTime() - shownNanos >= TimeUnit.MILLISECONDS.toNanos(INTERVAL_MS)) {
-            shownNanos = System.nanoTime();
+        if (isShown && Clock.SYSTEM.nanos() - shownNanos >= TimeUnit.MILLISECONDS.toNanos(INTERVAL_MS)) {
+            shownNanos = Clock.SYSTEM.nanos();
             replace(records + " records, " + Phrases.size(bytes));
         }
     }

@@ -1,6 +1,7 @@
 package io.highwater.broker.cli.records;
 
 import io.highwater.coordination.history.Phrases;
+import io.highwater.scheduling.Clock;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -56,13 +57,13 @@ public record TimestampRule(boolean isReplaced, long retentionMs, long maxAgeMs,
 
     /** Whether the broker will refuse it, if its clock agrees with this one. */
     public boolean refuses(long timestamp) {
-        long ageMs = System.currentTimeMillis() - timestamp;
+        long ageMs = Clock.SYSTEM.wallMs() - timestamp;
         return !isReplaced && (ageMs > maxAgeMs || -ageMs > maxLeadMs);
     }
 
     /** Whether it is older than the retention. */
     public boolean expires(long timestamp) {
-        return retentionMs >= 0 && timestamp < System.currentTimeMillis() - retentionMs;
+        return retentionMs >= 0 && timestamp < Clock.SYSTEM.wallMs() - retentionMs;
     }
 
     /** What to say of it, or null. Fails if the record would be lost only because its unit is wrong. */

@@ -1,6 +1,7 @@
 package io.highwater.broker.cli.records;
 
 import io.highwater.broker.boot.StartRefusedException;
+import io.highwater.scheduling.Clock;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Comparator;
@@ -160,7 +161,7 @@ final class TopicCursor {
 
     /** The records may reach beyond {@link #endOf}. If nothing moves for the time of one call, it fails, or only says so if it follows. */
     ConsumerRecords<byte[], byte[]> poll() {
-        long startNanos = System.nanoTime();
+        long startNanos = Clock.SYSTEM.nanos();
         ConsumerRecords<byte[], byte[]> records = ConsumerRecords.empty();
         try {
             assignNewPartitions();
@@ -169,7 +170,7 @@ final class TopicCursor {
             seekNearest(e);
         }
         boolean hasMoved = !records.nextOffsets().isEmpty();
-        if (System.nanoTime() - checkpointNanos >= (hasMoved || !printed.isEmpty() ? CHECKPOINT : PROBE).toNanos()) {
+        if (Clock.SYSTEM.nanos() - checkpointNanos >= (hasMoved || !printed.isEmpty() ? CHECKPOINT : PROBE).toNanos()) {
             checkpoint();
         }
         Duration limit = Duration.ofMillis(topic.cluster().timeoutMs()).plus(PROBE);
@@ -183,7 +184,7 @@ final class TopicCursor {
             shell.note(silence);
             waited = Duration.ZERO;
         } else {
-            waited = waited.plusNanos(System.nanoTime() - startNanos);
+            waited = waited.plusNanos(Clock.SYSTEM.nanos() - startNanos);
         }
         return records;
     }
@@ -203,7 +204,7 @@ final class TopicCursor {
             consumer.commitSync(printed);
         }
         printed.clear();
-        checkpointNanos = System.nanoTime();
+        checkpointNanos = Clock.SYSTEM.nanos();
     }
 
     /** Also notices that the topic was deleted. The consumer answers from its metadata. */

@@ -1,10 +1,10 @@
 package io.highwater.broker.cli.records;
 
+import io.highwater.scheduling.Clock;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 /** The input of {@code produce}. Ctrl-C also ends its writer, and that end can be seen before the signal. */
 final class WatchedInput extends FilterInputStream {
@@ -60,7 +60,8 @@ final class WatchedInput extends FilterInputStream {
             awaitsRest = isWhole || last != '\n';
         } else if (count < 0 && awaitsRest) {
             awaitsRest = hasWriter
-                    && signal.completeOnTimeout(false, MAX_SIGNAL_DELAY_MS, TimeUnit.MILLISECONDS)
+                    && Clock.SYSTEM
+                            .completeOnTimeout(signal, false, MAX_SIGNAL_DELAY_MS)
                             .join();
         }
         return count;

@@ -1,5 +1,6 @@
 package io.highwater.broker.cli.verify;
 
+import io.highwater.scheduling.Clock;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,7 +12,7 @@ public final class VerifyProgress {
 
     private final PrintStream out;
     private final List<String> tieredTopics = new ArrayList<>();
-    private long printedNanos = System.nanoTime();
+    private long printedNanos = Clock.SYSTEM.nanos();
     private long expected;
     private long partitions;
     private long bytes;
@@ -50,7 +51,7 @@ public final class VerifyProgress {
 
     void onRead(int count) {
         bytes += count;
-        long nowNanos = System.nanoTime();
+        long nowNanos = Clock.SYSTEM.nanos();
         if (nowNanos - printedNanos >= INTERVAL_NANOS) {
             printedNanos = nowNanos;
             out.println("Partition " + partitions + " of " + expected + ", " + (bytes >> 20) + " MiB read");

@@ -31,7 +31,7 @@ final class NodeTasks extends DiskWorkers {
     private record Timer(long dueMs, Runnable task) {}
 
     NodeTasks(Clock clock) {
-        super(1);
+        super(1, Long.MAX_VALUE, Clock.SYSTEM);
         this.clock = clock;
     }
 

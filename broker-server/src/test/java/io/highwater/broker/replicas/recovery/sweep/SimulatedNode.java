@@ -33,6 +33,7 @@ import io.highwater.replication.InSyncReplicasProposal;
 import io.highwater.replication.LeaderAnswer;
 import io.highwater.replication.Refusal;
 import io.highwater.replication.recovery.ReplicaRecovery;
+import io.highwater.scheduling.Clock;
 import io.highwater.storage.compaction.CleanerSettings;
 import io.highwater.storage.compaction.CleaningAbortedException;
 import io.highwater.storage.compaction.CleaningPace;
@@ -106,7 +107,7 @@ final class SimulatedNode implements ControllerRequests, PartitionEvents {
                 whole -> {},
                 () -> brokerEpoch);
         partitions = new Partitions(
-                new LiveConfig(CONFIGS.computeIfAbsent(id, SimulatedNode::config)),
+                new LiveConfig(CONFIGS.computeIfAbsent(id, SimulatedNode::config), Clock.SYSTEM),
                 () -> image,
                 services,
                 recovery,
