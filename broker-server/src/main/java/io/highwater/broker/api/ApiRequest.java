@@ -8,6 +8,7 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
+import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -147,6 +148,13 @@ public record ApiRequest(
      */
     public void doneWithRecords() {
         onDoneWithRecords.run();
+    }
+
+    /** As {@link #whenAbandoned}, but never for a write with {@code acks=0}, which its client does not send again. */
+    public void whenGivenUp(Runnable action) {
+        if (!(body instanceof ProduceRequestData write && write.acks() == 0)) {
+            whenAbandoned.accept(action);
+        }
     }
 
     /** Its client, at this wall time. */

@@ -148,7 +148,7 @@ final class BrokerRouter {
                         () -> config.current().getBoolean("transaction.partition.verification.enable")),
                 replicas.health()::answer,
                 unconfirmed,
-                this::after);
+                node.clock());
         TransactionApis.addTo(
                 routes,
                 coordination.transactions(),

@@ -6,6 +6,7 @@ import io.highwater.replication.Membership;
 import io.highwater.scheduling.Clock;
 import io.highwater.scheduling.Deadlines;
 import io.highwater.storage.validation.BatchValidator;
+import java.util.List;
 
 /**
  * What all partitions of a broker share.
@@ -33,4 +34,11 @@ public record PartitionServices(
         RoleListener roles,
         PartitionEvents events,
         Metrics metrics,
-        RemoteLogs remote) {}
+        RemoteLogs remote) {
+    /** The same with one more listener, which is called last. */
+    public PartitionServices with(RoleListener listener) {
+        RoleListener all = RoleListener.all(List.of(roles, listener));
+        return new PartitionServices(
+                nodeId, clock, deadlines, disk, validator, membership, controller, all, events, metrics, remote);
+    }
+}

@@ -2,10 +2,10 @@ package io.highwater.broker.replicas;
 
 import io.highwater.broker.partition.Partition;
 import io.highwater.controlplane.ClusterImage;
+import io.highwater.scheduling.Clock;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 public final class MovePauses {
     /** After this time a replica stops although earlier requests are not answered. Its own are then refused. */
     static final long MAX_DRAIN_MS = 5_000;
+
+    private final Clock clock;
+    private final Runnable onEnd;
 
     /** Each pause is here twice: with its topic's name, and with the id. */
     private final Map<Key, Pause> pauses = new ConcurrentHashMap<>();
@@ -42,6 +45,11 @@ public final class MovePauses {
         public boolean holds(RunningRequests requests) {
             return number <= requests.number();
         }
+    }
+
+    MovePauses(Clock clock, Runnable onEnd) {
+        this.clock = clock;
+        this.onEnd = onEnd;
     }
 
     /** A request begins. It must {@link RunningRequests#leave} when it is answered. */
@@ -75,7 +83,7 @@ public final class MovePauses {
         newest = new RunningRequests(pause.number());
         var unused = CompletableFuture.allOf(drained, earlier.close())
                 .thenRun(() -> pause.drained().complete(null));
-        drained = pause.drained().completeOnTimeout(null, MAX_DRAIN_MS, TimeUnit.MILLISECONDS);
+        drained = clock.completeOnTimeout(pause.drained(), null, MAX_DRAIN_MS);
         return pause;
     }
 
@@ -83,6 +91,7 @@ public final class MovePauses {
         pauses.remove(byName(pause.replica()), pause);
         pauses.remove(byId(pause.replica()), pause);
         pause.ended().complete(null);
+        onEnd.run();
     }
 
     private static Key byName(Partition replica) {

@@ -30,11 +30,13 @@ final class PartitionMap {
 
     private final int nodeId;
     private final Supplier<ClusterImage> image;
+    private final Runnable onChange;
     private final Map<String, Topic> byName = new ConcurrentHashMap<>();
     private final Map<Uuid, Topic> byId = new ConcurrentHashMap<>();
 
     /** @param image the latest metadata */
-    PartitionMap(int nodeId, Supplier<ClusterImage> image) {
+    PartitionMap(int nodeId, Supplier<ClusterImage> image, Runnable onChange) {
+        this.onChange = onChange;
         this.nodeId = nodeId;
         this.image = image;
     }
@@ -289,6 +291,7 @@ final class PartitionMap {
         after[partition.partition()] = slot;
         topic.slots = after;
         byName.put(topic.name, topic);
+        onChange.run();
     }
 
     private static void addAll(Topic topic, List<Partition> found) {

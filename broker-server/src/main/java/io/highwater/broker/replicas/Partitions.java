@@ -59,6 +59,7 @@ public final class Partitions implements ImageListener, AutoCloseable {
     private static final long LOADING_WAIT_SECONDS = 60;
 
     private final LiveConfig config;
+    private final ParkedRequests parked;
     private final PartitionMap map;
     private final DataDirectories directories;
     private final ReplicaServices shared;
@@ -104,10 +105,12 @@ public final class Partitions implements ImageListener, AutoCloseable {
     public Partitions(
             LiveConfig config,
             Supplier<ClusterImage> image,
-            PartitionServices services,
+            PartitionServices given,
             RecoveryServices recovery,
             Consumer<Throwable> onAllDirectoriesFailed,
             ExecutorService applier) {
+        this.parked = new ParkedRequests(given.deadlines());
+        PartitionServices services = given.with(parked);
         this.applier = applier;
         this.clock = services.clock();
         this.config = config;
@@ -115,7 +118,7 @@ public final class Partitions implements ImageListener, AutoCloseable {
         this.metadataDisk = config.current().logDirs().contains(metadata)
                 ? null
                 : new DirectoryDisk(metadata, () -> 0, services.clock());
-        this.map = new PartitionMap(services.nodeId(), image);
+        this.map = new PartitionMap(services.nodeId(), image, parked::wake);
         this.directories = new DataDirectories(onAllDirectoriesFailed);
         CurrentSettings settings = new CurrentSettings(config, image);
         AppliedImage applied = new AppliedImage(services.nodeId());
@@ -144,7 +147,8 @@ public final class Partitions implements ImageListener, AutoCloseable {
         this.store = new ReplicaStore(shared);
         this.roles = new ReplicaRoles(shared, applier);
         this.reopening = new ReplicaReopening(shared, store, roles);
-        this.moves = new ReplicaMoves(shared, store, reopening, applier);
+        this.moves =
+                new ReplicaMoves(shared, store, reopening, new MovePauses(services.clock(), parked::wake), applier);
         this.images = new ImageApplier(shared, store, roles, reopening);
         this.periodicTasks = new PeriodicTasks(shared);
     }
@@ -169,7 +173,10 @@ public final class Partitions implements ImageListener, AutoCloseable {
         cordon(config.current());
         config.onChange(now -> {
             cordon(now);
-            applier.execute(() -> map.all().forEach(store::refresh));
+            applier.execute(() -> {
+                map.all().forEach(store::refresh);
+                parked.wake();
+            });
         });
         return epochs.size() == 1 ? epochs.iterator().next() : -1;
     }
@@ -221,6 +228,11 @@ public final class Partitions implements ImageListener, AutoCloseable {
         return map.becomingLeader(topic, topicId, index);
     }
 
+    /** The requests that wait for a role, or for the end of a doubt or a move. */
+    public ParkedRequests parked() {
+        return parked;
+    }
+
     /** See {@link ImageApplier#hurry}. */
     public void hurry(PartitionView partition) {
         images.hurry(partition.topicPartition());
@@ -234,6 +246,7 @@ public final class Partitions implements ImageListener, AutoCloseable {
                 map.ofTopic(resource.name()).forEach(store::refresh);
             }
         }
+        parked.wake();
         applier.execute(() -> {
             try {
                 if (!opened) {

@@ -47,7 +47,7 @@ final class ReplicaMoves {
     private final ReplicaReopening reopening;
     private final ReplicaWork work;
     private final Executor applier;
-    private final MovePauses pauses = new MovePauses();
+    private final MovePauses pauses;
 
     /** Guarded by this. */
     private final Map<TopicPartition, Move> moves = new HashMap<>();
@@ -59,7 +59,13 @@ final class ReplicaMoves {
     private final Map<TopicPartition, Postponed> postponed = new HashMap<>();
 
     /** @param applier the thread that applies images */
-    ReplicaMoves(ReplicaServices shared, ReplicaStore store, ReplicaReopening reopening, Executor applier) {
+    ReplicaMoves(
+            ReplicaServices shared,
+            ReplicaStore store,
+            ReplicaReopening reopening,
+            MovePauses pauses,
+            Executor applier) {
+        this.pauses = pauses;
         this.map = shared.map();
         this.directories = shared.directories();
         BrokerConfig config = shared.settings().config().current();

@@ -7,7 +7,6 @@ import io.highwater.broker.api.AbortSearches;
 import io.highwater.broker.api.LongWork;
 import io.highwater.broker.api.RequestRouter;
 import io.highwater.broker.api.Requests;
-import io.highwater.broker.api.SteppedDelays;
 import io.highwater.broker.api.fetch.FetchHandler;
 import io.highwater.broker.api.fetch.FetchServices;
 import io.highwater.broker.api.fetch.FetchSessions;
@@ -92,7 +91,7 @@ class MovePausesTest {
                 new RecordsApis.TransactionServices(null, null, () -> true),
                 () -> HealthAnswer.WELL,
                 NoPeers.unconfirmedWrites(node),
-                new SteppedDelays());
+                node.clock);
         FetchServices fetches = new FetchServices(
                 node.partitions,
                 node::image,
@@ -162,7 +161,7 @@ class MovePausesTest {
 
     @Test
     void aPauseAwaitsAllEarlierRequestsAndHoldsOnlyLaterOnes() {
-        MovePauses pauses = new MovePauses();
+        MovePauses pauses = new MovePauses(node.clock, () -> {});
         RunningRequests oldest = pauses.enter();
         MovePauses.Pause first = pauses.begin(replica(0));
         RunningRequests between = pauses.enter();

@@ -29,6 +29,7 @@ import io.highwater.controlplane.PartitionView;
 import io.highwater.controlplane.TopicView;
 import io.highwater.replication.InSyncReplicasProposal;
 import io.highwater.replication.Membership;
+import io.highwater.replication.health.FollowerLinks;
 import io.highwater.replication.recovery.LogExtent;
 import io.highwater.scheduling.Clock;
 import io.highwater.scheduling.ThreadPool;
@@ -106,6 +107,12 @@ public final class TestNode implements AutoCloseable, ControllerRequests, Partit
 
     /** Whether it has lost the controller and its followers. */
     public volatile boolean isCutOff;
+
+    /** Whether it is in doubt without being cut off. */
+    volatile boolean mayBeReplaced;
+
+    /** Which followers are late. */
+    final FollowerLinks links = new FollowerLinks();
 
     private final ExecutorService repairs = RecoveryServices.repairThread();
     private final ExecutorService applier;
@@ -604,7 +611,12 @@ public final class TestNode implements AutoCloseable, ControllerRequests, Partit
 
         @Override
         public boolean mayBeReplaced(long nowMs) {
-            return isCutOff;
+            return isCutOff || mayBeReplaced;
+        }
+
+        @Override
+        public boolean isLate(int brokerId, long nowMs) {
+            return links.isOverdue(brokerId, nowMs);
         }
     }
 }

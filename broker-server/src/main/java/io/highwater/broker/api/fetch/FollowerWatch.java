@@ -1,5 +1,6 @@
 package io.highwater.broker.api.fetch;
 
+import io.highwater.scheduling.Clock;
 import io.highwater.broker.api.Client;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.replicas.Partitions;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class FollowerWatch {
     private final Partitions partitions;
+private final Clock clock;
     private final FollowerLinks links;
 
     /** The sessions of each follower with an open connection, one for each of its fetchers. Guarded by this. */
@@ -31,6 +33,7 @@ final class FollowerWatch {
 
     FollowerWatch(Partitions partitions, FollowerLinks links) {
         this.partitions = partitions;
+this.clock = partitions.clock();
         this.links = links;
     }
 
@@ -40,19 +43,16 @@ final class FollowerWatch {
         int id = FetchRequest.replicaId(body);
         String connection = client.connectionId();
         long brokerEpoch = body.replicaState().replicaEpoch();
-        if (links.onFetch(
-                id,
-                brokerEpoch,
-                connection,
-                body.maxWaitMs(),
-                partitions.clock().monotonicMs())) {
-            client.closed()
-                    .onComplete(closed ->
-                            links.onClosed(id, connection, partitions.clock().monotonicMs()));
+        boolean mayEndDoubt = partitions.mayDelayAppends() && links.isOverdue(id, clock.monotonicMs());
+        if (links.onFetch(id, brokerEpoch, connection, body.maxWaitMs(), clock.monotonicMs())) {
+            client.closed().onComplete(closed -> links.onClosed(id, connection, clock.monotonicMs()));
+        }
+        if (mayEndDoubt) {
+            partitions.parked().wake();
         }
         return answer.get().map(response -> {
             links.onResponse(
-                    id, connection, recordBytes(response), partitions.clock().monotonicMs());
+                    id, connection, recordBytes(response), clock.monotonicMs());
             return response;
         });
     }
@@ -76,7 +76,7 @@ final class FollowerWatch {
                 List<RequestedPartition> lost = lost(replicaId, client);
                 // A follower resets the connection to a leader that is slow. It may need over a second for a new one.
                 if (closed.succeeded()
-                        && !links.hasWaitedLong(replicaId, partitions.clock().monotonicMs())) {
+                        && !links.hasWaitedLong(replicaId, clock.monotonicMs())) {
                     tell(lost, replicaId);
                 }
             });

@@ -2,7 +2,6 @@ package io.highwater.broker.api.records;
 
 import io.highwater.broker.api.ApiHandler;
 import io.highwater.broker.api.ApiRequest;
-import io.highwater.broker.api.Delays;
 import io.highwater.broker.api.NotLeaderErrors;
 import io.highwater.broker.api.ProducedBatch;
 import io.highwater.broker.api.UnanswerableException;
@@ -36,9 +35,9 @@ import org.jspecify.annotations.Nullable;
  * connection), 1 when the leader has it, -1 when all in-sync replicas have it or {@code timeoutMs} has passed. v7:
  * zstd. v8: which records are to blame. v10: where the leader is now. v13: topic ids instead of names. Hot.
  *
- * <p>A request first waits for partitions that this broker is about to lead, see {@link LeadershipWait}, or may have
- * lost, see {@link DoubtWait}. The records of a transaction then wait until its coordinator has confirmed their
- * partitions, see {@link TransactionCheck}. If a leader changes after the append, see {@link UnconfirmedWrites}.
+ * <p>A request first waits for partitions that this broker is about to lead or may have lost, see {@link AppendWait}.
+ * The records of a transaction then wait until its coordinator has confirmed their partitions, see
+ * {@link TransactionCheck}. If a leader changes after the append, see {@link UnconfirmedWrites}.
  *
  * <p>Records are checked on the event loop as long as that is quick. Where it is not (a small compressed batch may hold
  * gigabytes), or a log needs new files, a worker goes on with the request, batch by batch.
@@ -58,13 +57,12 @@ final class ProduceHandler implements ApiHandler<ProduceRequestData> {
     private final Executor workers;
     private final TransactionCheck transactions;
     private final ProducerAdmission admission;
-    private final LeadershipWait leadership;
-    private final DoubtWait doubt;
+    private final AppendWait wait;
     private final UnconfirmedWrites unconfirmed;
     private final RefusedBatches refusedBatches = new RefusedBatches();
 
     /**
-     * Keeps only the {@link RefusedBatches} and the {@link LeadershipWait} between requests.
+     * Keeps only the {@link RefusedBatches} and the {@link AppendWait} between requests.
      *
      * @param image the newest: where leaders are
      * @param workers check records that take long
@@ -75,11 +73,9 @@ final class ProduceHandler implements ApiHandler<ProduceRequestData> {
             Executor workers,
             TransactionCheck transactions,
             ProducerAdmission admission,
-            UnconfirmedWrites unconfirmed,
-            Delays delays) {
-        this.doubt = new DoubtWait(partitions, delays);
+            UnconfirmedWrites unconfirmed) {
         this.unconfirmed = unconfirmed;
-        this.leadership = new LeadershipWait(partitions, delays);
+        this.wait = new AppendWait(partitions, workers);
         this.admission = admission;
         this.transactions = transactions;
         this.partitions = partitions;
@@ -150,17 +146,11 @@ final class ProduceHandler implements ApiHandler<ProduceRequestData> {
 
         /** Completes when the first batch may be appended. */
         Future<Void> prepare() {
-            Future<Void> leading = leadership.of(body, access);
+            Future<Void> waited = wait.of(request, body, access);
             if (!ProducedBatch.isTransactional(body)) {
-                return leading.isComplete() ? doubt.of(body, access) : leading.compose(leads -> doubt.of(body, access));
+                return waited;
             }
-            if (leading.isComplete()) {
-                return checkTransaction();
-            }
-            // On a worker, because the check takes the locks of partitions.
-            return Future.fromCompletionStage(
-                            leading.toCompletionStage().thenApplyAsync(leads -> checkTransaction(), workers))
-                    .compose(check -> check);
+            return waited.succeeded() ? checkTransaction() : waited.compose(ended -> checkTransaction());
         }
 
         private Future<Void> checkTransaction() {

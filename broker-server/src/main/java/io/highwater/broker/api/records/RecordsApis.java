@@ -1,6 +1,5 @@
 package io.highwater.broker.api.records;
 
-import io.highwater.broker.api.Delays;
 import io.highwater.broker.api.LongWork;
 import io.highwater.broker.api.PartitionsPerRequest;
 import io.highwater.broker.api.ProducedBatch;
@@ -9,7 +8,6 @@ import io.highwater.broker.coordinator.txn.TransactionVerifier;
 import io.highwater.broker.disk.DiskWorkers;
 import io.highwater.broker.inspection.HealthAnswer;
 import io.highwater.broker.limits.StateLimit;
-import io.highwater.broker.replicas.MovePauses;
 import io.highwater.broker.replicas.Partitions;
 import io.highwater.broker.replicas.UnconfirmedWrites;
 import io.highwater.controlplane.ClusterImage;
@@ -75,18 +73,16 @@ public final class RecordsApis {
             TransactionServices transactions,
             Supplier<HealthAnswer> health,
             UnconfirmedWrites unconfirmed,
-            Delays delays) {
+            Clock clock) {
         PartitionsPerRequest named = new PartitionsPerRequest(image);
-        ProducerAdmission admission = new ProducerAdmission(limit, partitions::hosted, Clock.SYSTEM::monotonicMs);
-        MovePauses pauses = partitions.movePauses();
+        ProducerAdmission admission = new ProducerAdmission(limit, partitions::hosted, clock::monotonicMs);
+        AwaitingMoves moves = new AwaitingMoves(partitions.movePauses(), partitions.parked(), batchWorkers);
         router.handle(
                         ApiKeys.PRODUCE,
                         ProduceRequestData.class,
                         named.limit(ProduceRequestData::topicData, TopicProduceData::partitionData)
                                 .and(AccessRule.all(RecordsApis::transactions)), // the handler checks the topics
-                        new AwaitingMoves<>(
-                                pauses,
-                                batchWorkers,
+                        moves.before(
                                 NamedPartitions::ofProduce,
                                 new ProduceHandler(
                                         partitions,
@@ -95,8 +91,7 @@ public final class RecordsApis {
                                         new TransactionCheck(
                                                 partitions, transactions.verifier(), transactions.verifies()),
                                         admission,
-                                        unconfirmed,
-                                        delays)))
+                                        unconfirmed)))
                 .handle(
                         ApiKeys.LIST_OFFSETS,
                         ListOffsetsRequestData.class,
@@ -105,11 +100,8 @@ public final class RecordsApis {
                                         ListOffsetsRequestData::topics,
                                         topic -> Access.toTopic(AclOperation.DESCRIBE, topic.name()),
                                         ListOffsetsResponseData::topics)),
-                        new AwaitingMoves<>(
-                                pauses,
-                                batchWorkers,
-                                NamedPartitions::ofListOffsets,
-                                new ListOffsetsHandler(partitions, disk, longWork)))
+                        moves.before(
+                                NamedPartitions::ofListOffsets, new ListOffsetsHandler(partitions, disk, longWork)))
                 .handle(
                         ApiKeys.OFFSET_FOR_LEADER_EPOCH,
                         OffsetForLeaderEpochRequestData.class,
@@ -120,9 +112,7 @@ public final class RecordsApis {
                                                         Access.toTopic(AclOperation.DESCRIBE, topic.topic()),
                                                 OffsetForLeaderEpochResponseData::topics)
                                         .unlessOnCluster(AclOperation.CLUSTER_ACTION)),
-                        new AwaitingMoves<>(
-                                pauses,
-                                batchWorkers,
+                        moves.before(
                                 NamedPartitions::ofOffsetForLeaderEpoch,
                                 new OffsetForLeaderEpochHandler(partitions, disk)))
                 .handle(
@@ -133,11 +123,7 @@ public final class RecordsApis {
                                         DeleteRecordsRequestData::topics,
                                         topic -> Access.toTopic(AclOperation.DELETE, topic.name()),
                                         DeleteRecordsResponseData::topics)),
-                        new AwaitingMoves<>(
-                                pauses,
-                                batchWorkers,
-                                NamedPartitions::ofDeleteRecords,
-                                new DeleteRecordsHandler(partitions)))
+                        moves.before(NamedPartitions::ofDeleteRecords, new DeleteRecordsHandler(partitions)))
                 .handle(
                         ApiKeys.DESCRIBE_PRODUCERS,
                         DescribeProducersRequestData.class,
@@ -146,11 +132,8 @@ public final class RecordsApis {
                                         DescribeProducersRequestData::topics,
                                         topic -> Access.toTopic(AclOperation.READ, topic.name()),
                                         DescribeProducersResponseData::topics)),
-                        new AwaitingMoves<>(
-                                pauses,
-                                batchWorkers,
-                                NamedPartitions::ofDescribeProducers,
-                                new DescribeProducersHandler(partitions, disk)))
+                        moves.before(
+                                NamedPartitions::ofDescribeProducers, new DescribeProducersHandler(partitions, disk)))
                 .handle(
                         ApiKeys.DESCRIBE_LOG_DIRS,
                         DescribeLogDirsRequestData.class,

@@ -208,6 +208,7 @@ public final class HealthWatch implements LocalBroker, AutoCloseable {
         String hung = disks.whyNotReady();
         own.set(new OwnHealth.Latest(
                 verdict, leaseEndMs, unreachableLeaders(), hung == null ? log.whyNotReady() : hung));
+        partitions.parked().wake(); // also for the same verdict: the lease is new, and followers may be late no more
         if (verdict.wantsFence() != before.wantsFence()) {
             controlPlane.lifecycle().wantFence(verdict.wantsFence());
         }

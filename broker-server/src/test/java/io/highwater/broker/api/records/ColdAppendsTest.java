@@ -4,7 +4,6 @@ import static io.highwater.broker.api.Requests.request;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.highwater.broker.api.SteppedDelays;
 import io.highwater.broker.disk.DiskWorkers.Lane;
 import io.highwater.broker.limits.StateLimit;
 import io.highwater.broker.partition.Batches;
@@ -69,12 +68,6 @@ class ColdAppendsTest {
                 () -> true);
         ProducerAdmission admission = new ProducerAdmission(new StateLimit(1, () -> 0), List::of, () -> 0);
         return new ProduceHandler(
-                node.partitions,
-                node::image,
-                Runnable::run,
-                transactions,
-                admission,
-                NoPeers.unconfirmedWrites(node),
-                new SteppedDelays());
+                node.partitions, node::image, Runnable::run, transactions, admission, NoPeers.unconfirmedWrites(node));
     }
 }

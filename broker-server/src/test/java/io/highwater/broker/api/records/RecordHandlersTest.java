@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.tuple;
 import io.highwater.broker.api.ApiHandler;
 import io.highwater.broker.api.LongWork;
 import io.highwater.broker.api.Requests;
-import io.highwater.broker.api.SteppedDelays;
 import io.highwater.broker.api.UnanswerableException;
 import io.highwater.broker.inspection.HealthAnswer;
 import io.highwater.broker.limits.StateLimit;
@@ -82,7 +81,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class RecordHandlersTest {
-    private final SteppedDelays delays = new SteppedDelays();
     private final ProducerAdmission admission = new ProducerAdmission(new StateLimit(1, () -> 0), List::of, () -> 0);
     private Errors verdict = Errors.NONE;
 
@@ -176,8 +174,7 @@ class RecordHandlersTest {
                         workers::add,
                         transactions(),
                         admission,
-                        NoPeers.unconfirmedWrites(node),
-                        delays)
+                        NoPeers.unconfirmedWrites(node))
                 .handle(request(ApiKeys.PRODUCE, 13, body, "1", closed.future()), body);
 
         closed.complete();
@@ -297,13 +294,7 @@ class RecordHandlersTest {
         ProduceRequestData body = produce(ALL, topic.id(), bomb());
         body.topicData().add(new TopicProduceData().setTopicId(payroll.id()).setPartitionData(List.of(part(0, "a"))));
         ProduceHandler handler = new ProduceHandler(
-                node.partitions,
-                image::get,
-                workers::add,
-                transactions(),
-                admission,
-                NoPeers.unconfirmedWrites(node),
-                delays);
+                node.partitions, image::get, workers::add, transactions(), admission, NoPeers.unconfirmedWrites(node));
         var request = request(
                 ApiKeys.PRODUCE,
                 13,
@@ -328,8 +319,7 @@ class RecordHandlersTest {
                         workers::add,
                         transactions(),
                         admission,
-                        NoPeers.unconfirmedWrites(node),
-                        delays)
+                        NoPeers.unconfirmedWrites(node))
                 .handle(request(ApiKeys.PRODUCE, 13, body, Requests.allowing(access -> false)), body);
 
         assertThat(errorsAfterWorkers(response)).containsExactly(Errors.UNKNOWN_TOPIC_ID);
@@ -366,13 +356,7 @@ class RecordHandlersTest {
                 () -> true);
 
         var response = new ProduceHandler(
-                        node.partitions,
-                        node::image,
-                        workers::add,
-                        check,
-                        admission,
-                        NoPeers.unconfirmedWrites(node),
-                        delays)
+                        node.partitions, node::image, workers::add, check, admission, NoPeers.unconfirmedWrites(node))
                 .handle(request(ApiKeys.PRODUCE, 13, body, Requests.allowing(access -> false)), body);
 
         assertThat(errorsAfterWorkers(response)).containsExactly(Errors.TOPIC_AUTHORIZATION_FAILED);
@@ -387,13 +371,7 @@ class RecordHandlersTest {
         ProduceRequestData body =
                 produce(ALL, topic.id(), transactional(0), transactional(1)).setTransactionalId("t");
         var response = new ProduceHandler(
-                        node.partitions,
-                        node::image,
-                        workers::add,
-                        check,
-                        admission,
-                        NoPeers.unconfirmedWrites(node),
-                        delays)
+                        node.partitions, node::image, workers::add, check, admission, NoPeers.unconfirmedWrites(node))
                 .handle(request(ApiKeys.PRODUCE, 13, body), body);
 
         node.change(TestNode.view("orders", topic.id(), 1, 5, 2, 1, List.of(1), Uuid.ZERO_UUID));
@@ -677,13 +655,7 @@ class RecordHandlersTest {
                 node.partitions, (id, producerId, epoch, partitions, adds) -> question.future(), () -> true);
 
         Future<@Nullable ApiMessage> answer = new ProduceHandler(
-                        node.partitions,
-                        node::image,
-                        workers::add,
-                        check,
-                        admission,
-                        NoPeers.unconfirmedWrites(node),
-                        delays)
+                        node.partitions, node::image, workers::add, check, admission, NoPeers.unconfirmedWrites(node))
                 .handle(request(ApiKeys.PRODUCE, 13, body), body);
         assertThat(answer.isComplete()).isFalse();
         question.fail("a bug");
@@ -754,8 +726,7 @@ class RecordHandlersTest {
                         workers::add,
                         transactions(),
                         admission,
-                        NoPeers.unconfirmedWrites(node),
-                        delays)
+                        NoPeers.unconfirmedWrites(node))
                 .handle(request(ApiKeys.PRODUCE, version, body), body);
     }
 

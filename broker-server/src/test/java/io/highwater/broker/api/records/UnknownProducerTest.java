@@ -4,7 +4,6 @@ import static io.highwater.broker.api.Requests.request;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.highwater.broker.api.SteppedDelays;
 import io.highwater.broker.limits.StateLimit;
 import io.highwater.broker.partition.Batches;
 import io.highwater.broker.replicas.TestNode;
@@ -33,7 +32,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Idempotent producers that a log does not know: they may go on with any sequence, and keep their order. */
 class UnknownProducerTest {
     private static final long PRODUCER = 7;
-    private final SteppedDelays delays = new SteppedDelays();
     private final ProducerAdmission admission = new ProducerAdmission(new StateLimit(1, () -> 0), List::of, () -> 0);
 
     private TestNode node;
@@ -47,13 +45,7 @@ class UnknownProducerTest {
                 (id, producerId, epoch, partitions, adds) -> Future.failedFuture("no transactions"),
                 () -> true);
         handler = new ProduceHandler(
-                node.partitions,
-                node::image,
-                Runnable::run,
-                transactions,
-                admission,
-                NoPeers.unconfirmedWrites(node),
-                delays);
+                node.partitions, node::image, Runnable::run, transactions, admission, NoPeers.unconfirmedWrites(node));
     }
 
     @AfterEach

@@ -2,9 +2,8 @@ package io.highwater.broker.api.records;
 
 import static io.highwater.broker.api.Requests.request;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
-import io.highwater.broker.api.SteppedDelays;
+import io.highwater.broker.api.SteppedWorkers;
 import io.highwater.broker.limits.StateLimit;
 import io.highwater.broker.partition.Batches;
 import io.highwater.broker.partition.Partition;
@@ -57,7 +56,7 @@ class WritesAheadOfRolesTest {
         TRANSACTIONAL
     }
 
-    private final SteppedDelays delays = new SteppedDelays();
+    private SteppedWorkers workers;
     private TestNode node;
     private ProduceHandler handler;
     private Runnable applyAgain = () -> {};
@@ -65,6 +64,7 @@ class WritesAheadOfRolesTest {
     @BeforeEach
     void open(@TempDir Path directory) throws Exception {
         node = new TestNode(directory.resolve("a"));
+        workers = new SteppedWorkers(node.clock);
         TransactionCheck transactions = new TransactionCheck(
                 node.partitions,
                 (id, producerId, epoch, partitions, adds) -> Future.succeededFuture(
@@ -72,13 +72,7 @@ class WritesAheadOfRolesTest {
                 () -> true);
         var admission = new ProducerAdmission(new StateLimit(1, () -> 0), List::of, () -> 0);
         handler = new ProduceHandler(
-                node.partitions,
-                node::image,
-                Runnable::run,
-                transactions,
-                admission,
-                NoPeers.unconfirmedWrites(node),
-                delays);
+                node.partitions, node::image, workers, transactions, admission, NoPeers.unconfirmedWrites(node));
     }
 
     @AfterEach
@@ -107,7 +101,7 @@ class WritesAheadOfRolesTest {
         TopicView topic = leadOnlyInMetadata(change);
 
         Future<ApiMessage> response = send(topic, version, acks, TIMEOUT_MS, batch(producer));
-        delays.advance(5_000);
+        workers.advance(5_000);
         assertThat(response.isComplete()).isFalse();
         applyAgain.run();
 
@@ -122,7 +116,7 @@ class WritesAheadOfRolesTest {
         TopicView topic = leadOnlyInMetadata(Change.CREATED);
 
         Future<ApiMessage> first = send(topic, BY_ID, -1, timeoutMs, batch(Producer.PLAIN));
-        assertThat(delays.msUntil(first)).isEqualTo(waitMs);
+        assertThat(workers.msUntil(first)).isEqualTo(waitMs);
         Future<ApiMessage> second = send(topic, BY_NAME, -1, timeoutMs, batch(Producer.PLAIN));
 
         assertThat(second.isComplete()).isTrue();
@@ -133,7 +127,7 @@ class WritesAheadOfRolesTest {
     void aBrokerThatCreatesNoLogsHoldsAConnectionUpOnlyOnce() {
         TopicView topic = leadOnlyInMetadata(Change.CREATED);
         TopicView other = node.create("other", 1);
-        delays.msUntil(send(topic, BY_ID, -1, TIMEOUT_MS, batch(Producer.PLAIN)));
+        workers.msUntil(send(topic, BY_ID, -1, TIMEOUT_MS, batch(Producer.PLAIN)));
 
         assertThat(send(other, BY_ID, -1, TIMEOUT_MS, batch(Producer.PLAIN)).isComplete())
                 .isTrue();
@@ -145,8 +139,8 @@ class WritesAheadOfRolesTest {
         TopicView topic = leadOnlyInMetadata(Change.CREATED);
         Future<ApiMessage> patient = send(topic, BY_ID, -1, TIMEOUT_MS, batch(Producer.PLAIN));
 
-        delays.msUntil(send(topic, BY_ID, -1, timeoutMs, batch(Producer.PLAIN)));
-        delays.advance(100);
+        workers.msUntil(send(topic, BY_ID, -1, timeoutMs, batch(Producer.PLAIN)));
+        workers.advance(100);
         applyAgain.run();
 
         assertThat(error(patient)).isEqualTo(Errors.NONE);
@@ -158,7 +152,7 @@ class WritesAheadOfRolesTest {
         Future<ApiMessage> response = send(topic, BY_ID, -1, TIMEOUT_MS, batch(Producer.PLAIN));
 
         node.change(view(topic, 1, TestNode.ID, List.of(TestNode.ID)));
-        delays.advance(100);
+        workers.advance(100);
         applyAgain.run();
 
         assertThat(error(response)).isEqualTo(Errors.NONE);
@@ -167,7 +161,7 @@ class WritesAheadOfRolesTest {
     @Test
     void aLaterLeadershipIsAwaitedAlthoughAnEarlierOneCameTooLate() {
         TopicView topic = leadOnlyInMetadata(Change.CREATED);
-        delays.msUntil(send(topic, BY_ID, -1, TIMEOUT_MS, batch(Producer.PLAIN)));
+        workers.msUntil(send(topic, BY_ID, -1, TIMEOUT_MS, batch(Producer.PLAIN)));
         node.change(view(topic, 2, TestNode.ID, List.of(TestNode.ID)));
 
         Future<ApiMessage> response = send(topic, BY_ID, -1, TIMEOUT_MS, batch(Producer.PLAIN));
@@ -183,7 +177,7 @@ class WritesAheadOfRolesTest {
 
         node.change(view(topic, 1, OTHER, List.of(TestNode.ID, OTHER)));
 
-        assertThat(delays.msUntil(response)).isEqualTo(1);
+        assertThat(workers.msUntil(response)).isZero();
         assertThat(error(response)).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
     }
 
@@ -194,7 +188,6 @@ class WritesAheadOfRolesTest {
 
         Future<ApiMessage> response = send(other, BY_ID, 1, TIMEOUT_MS, batch(Producer.PLAIN));
 
-        await().until(response::isComplete);
         assertThat(error(response)).isEqualTo(Errors.NONE);
     }
 
@@ -280,8 +273,7 @@ class WritesAheadOfRolesTest {
 
     /** Lets the waiting write see what has changed. With acks=0, no response means that the batch is stored. */
     private Errors error(Future<ApiMessage> response) {
-        delays.advance(100);
-        return response.await() instanceof ProduceResponseData data
+        return workers.finish(response).await() instanceof ProduceResponseData data
                 ? Errors.forCode(data.responses()
                         .iterator()
                         .next()

@@ -2,9 +2,8 @@ package io.highwater.broker.api.records;
 
 import static io.highwater.broker.api.Requests.request;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
-import io.highwater.broker.api.SteppedDelays;
+import io.highwater.broker.api.SteppedWorkers;
 import io.highwater.broker.api.UnanswerableException;
 import io.highwater.broker.limits.StateLimit;
 import io.highwater.broker.partition.Batches;
@@ -36,7 +35,7 @@ class WritesInDoubtTest {
     private static final int REPLICATED = 0;
     private static final int ONLY_HERE = 1;
 
-    private final SteppedDelays delays = new SteppedDelays();
+    private SteppedWorkers workers;
     private TestNode node;
     private TopicView topic;
     private ProduceHandler handler;
@@ -44,6 +43,7 @@ class WritesInDoubtTest {
     @BeforeEach
     void open(@TempDir Path directory) throws Exception {
         node = new TestNode(directory.resolve("a"));
+        workers = new SteppedWorkers(node.clock);
         topic = node.create("orders", 2);
         Uuid place = topic.partitions().get(REPLICATED).directoryOf(TestNode.ID);
         node.change(TestNode.view("orders", topic.id(), REPLICATED, 1, 1, TestNode.ID, List.of(TestNode.ID, 2), place));
@@ -51,14 +51,13 @@ class WritesInDoubtTest {
         handler = new ProduceHandler(
                 node.partitions,
                 node::image,
-                Runnable::run,
+                workers,
                 new TransactionCheck(
                         node.partitions,
                         (id, producerId, epoch, partitions, adds) -> Future.succeededFuture(Map.of()),
                         () -> true),
                 new ProducerAdmission(new StateLimit(1, () -> 0), List::of, () -> 0),
-                NoPeers.unconfirmedWrites(node),
-                delays);
+                NoPeers.unconfirmedWrites(node));
     }
 
     @AfterEach
@@ -71,7 +70,7 @@ class WritesInDoubtTest {
     void aWaitInVainAppendsNothingAndEndsTheConnection(int acks, int timeoutMs, long waitMs) {
         Future<ApiMessage> response = send(acks, timeoutMs, REPLICATED);
 
-        assertThat(delays.msUntil(response.otherwiseEmpty())).isEqualTo(waitMs);
+        assertThat(workers.msUntil(response.otherwiseEmpty())).isEqualTo(waitMs);
         assertThat(response.cause()).isInstanceOf(UnanswerableException.class);
         assertThat(endOf(REPLICATED)).isZero();
     }
@@ -79,11 +78,11 @@ class WritesInDoubtTest {
     @Test
     void theWriteIsAppendedWhenTheDoubtEnds() {
         Future<ApiMessage> response = send(1, 30_000, REPLICATED);
-        delays.advance(6_000);
+        workers.advance(6_000);
         assertThat(endOf(REPLICATED)).isZero();
 
         node.isCutOff = false;
-        delays.advance(100);
+        node.partitions.parked().wake();
 
         assertThat(errors(response)).containsExactly(Errors.NONE);
         assertThat(endOf(REPLICATED)).isOne();
@@ -114,8 +113,8 @@ class WritesInDoubtTest {
         return node.partitions.lookup(topic.id(), partition).partition().log().logEndOffset();
     }
 
-    private static List<Errors> errors(Future<ApiMessage> response) {
-        await().until(response::isComplete);
+    private List<Errors> errors(Future<ApiMessage> response) {
+        workers.finish(response);
         return ((ProduceResponseData) response.await())
                 .responses().iterator().next().partitionResponses().stream()
                         .map(partition -> Errors.forCode(partition.errorCode()))

@@ -179,7 +179,7 @@ final class Replica {
         produceAfterDoubt(kind, number, node.nowMs() + MAX_DOUBT_MS, reply);
     }
 
-    /** As {@code DoubtWait}. */
+    /** As {@code AppendWait}. */
     private void produceAfterDoubt(Writer.Kind kind, long number, long untilMs, Consumer<Boolean> reply) {
         if (kind == Writer.Kind.IDEMPOTENT
                 || leader == null
