@@ -88,6 +88,7 @@ public final class TestBroker {
     private volatile boolean isDamaged;
 
     private @Nullable Preparation preparation;
+    private Clock clock = Clock.SYSTEM;
     private @Nullable DiskBrake brake;
     private @Nullable EventLoopPause pause;
     private @Nullable ScheduledFuture<?> endOfPause;
@@ -122,6 +123,11 @@ public final class TestBroker {
     /** For each start from now on. */
     void prepareWith(@Nullable Preparation steps) {
         preparation = steps;
+    }
+
+    /** For each start from now on. */
+    void useClock(Clock other) {
+        clock = other;
     }
 
     /** The node id. */
@@ -224,14 +230,15 @@ public final class TestBroker {
                     "a test",
                     stopRequest,
                     NodeHost.ofTest(
-                            new TestHooks(
-                                    this::intercept,
-                                    destination -> network.relayTo(id, destination),
-                                    Authorizer.ALLOWS_EVERYTHING,
-                                    listener -> events.recording(id, listener),
-                                    restores * PRODUCER_IDS_BETWEEN_RESTORES,
-                                    () -> isDamaged),
-                            preparation));
+                                    new TestHooks(
+                                            this::intercept,
+                                            destination -> network.relayTo(id, destination),
+                                            Authorizer.ALLOWS_EVERYTHING,
+                                            listener -> events.recording(id, listener),
+                                            restores * PRODUCER_IDS_BETWEEN_RESTORES,
+                                            () -> isDamaged),
+                                    preparation)
+                            .withClock(clock));
             running = broker;
             if (registry != null) {
                 broker.addMetersTo(registry);

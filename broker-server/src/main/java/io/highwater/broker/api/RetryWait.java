@@ -1,6 +1,7 @@
 package io.highwater.broker.api;
 
 import io.highwater.scheduling.Backoff;
+import io.highwater.scheduling.Clock;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.concurrent.TimeUnit;
@@ -37,13 +38,13 @@ public final class RetryWait {
 
     private static final Backoff BACKOFF = new Backoff(1, 50);
 
-    private final Delays delays;
+    private final Clock clock;
     private volatile long slowUntilNanos;
     private volatile boolean wasLate;
 
-    public RetryWait(Delays delays) {
-        this.delays = delays;
-        this.slowUntilNanos = delays.nowNanos();
+    public RetryWait(Clock clock) {
+        this.clock = clock;
+        this.slowUntilNanos = clock.nanos();
     }
 
     /** Completes when the event has succeeded or failed, or when the request may wait no longer. Never fails. */
@@ -51,17 +52,17 @@ public final class RetryWait {
         if (event.isComplete()) {
             return Future.succeededFuture();
         }
-        long leftMs = Math.min(MAX_MS, timeoutMs(request.body()) / 2) - delays.msSince(request.arrivalNanos());
-        long waitMs = delays.nowNanos() - slowUntilNanos < 0 ? Math.min(leftMs, WHILE_SLOW_MS) : leftMs;
+        long leftMs = Math.min(MAX_MS, timeoutMs(request.body()) / 2) - clock.msSince(request.arrivalNanos());
+        long waitMs = clock.nanos() - slowUntilNanos < 0 ? Math.min(leftMs, WHILE_SLOW_MS) : leftMs;
         measure(event);
-        long startNanos = delays.nowNanos();
+        long startNanos = clock.nanos();
         if (waitMs <= 0) {
             return Future.succeededFuture();
         }
         Promise<Void> done = Promise.promise();
         event.onComplete(ended -> done.tryComplete());
-        delays.after(waitMs, () -> {
-            if (!event.isComplete() && delays.msSince(startNanos) >= SLOW_MS) {
+        clock.after(waitMs, () -> {
+            if (!event.isComplete() && clock.msSince(startNanos) >= SLOW_MS) {
                 onSlow();
             }
             done.tryComplete();
@@ -70,8 +71,8 @@ public final class RetryWait {
     }
 
     /** As {@link #until}, but never shortened: for a refusal that makes some clients fail. */
-    public static Future<Void> inFull(Delays delays, ApiRequest request, Future<?> event) {
-        return new RetryWait(delays).until(request, event);
+    public static Future<Void> inFull(Clock clock, ApiRequest request, Future<?> event) {
+        return new RetryWait(clock).until(request, event);
     }
 
     /** As {@link #until}, for a condition that is checked again and again. */
@@ -81,7 +82,7 @@ public final class RetryWait {
 
     /** The same for a condition that takes time to check. A failed check ends the wait. */
     public Future<Void> untilConfirmed(ApiRequest request, Supplier<Future<Boolean>> condition) {
-        return until(request, poll(condition, delays.nowNanos(), 0));
+        return until(request, poll(condition, clock.nanos(), 0));
     }
 
     /** Goes on with a request after a wait, on a thread that may ask the authorizer. */
@@ -94,11 +95,11 @@ public final class RetryWait {
 
     private Future<Void> poll(Supplier<Future<Boolean>> condition, long startNanos, int attempts) {
         return condition.get().compose(holds -> {
-            if (holds || delays.msSince(startNanos) > MAX_MS) {
+            if (holds || clock.msSince(startNanos) > MAX_MS) {
                 return Future.succeededFuture();
             }
             Promise<Void> pause = Promise.promise();
-            delays.after(BACKOFF.pauseMs(attempts), pause::complete);
+            clock.after(BACKOFF.pauseMs(attempts), pause::complete);
             return pause.future().compose(over -> poll(condition, startNanos, attempts + 1));
         });
     }
@@ -108,10 +109,10 @@ public final class RetryWait {
         event.onComplete(ended -> {
             if (!isJudged.getAndSet(true) && ended.succeeded()) {
                 wasLate = false;
-                slowUntilNanos = delays.nowNanos();
+                slowUntilNanos = clock.nanos();
             }
         });
-        delays.after(SLOW_MS, () -> {
+        clock.after(SLOW_MS, () -> {
             if (!isJudged.getAndSet(true)) {
                 if (wasLate) {
                     onSlow();
@@ -122,7 +123,7 @@ public final class RetryWait {
     }
 
     private void onSlow() {
-        slowUntilNanos = delays.nowNanos() + REMEMBERED_NANOS;
+        slowUntilNanos = clock.nanos() + REMEMBERED_NANOS;
     }
 
     private static int timeoutMs(ApiMessage body) {

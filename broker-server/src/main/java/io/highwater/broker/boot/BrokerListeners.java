@@ -106,7 +106,7 @@ final class BrokerListeners {
     private void pause(ListenerEndpoint endpoint, long ms) throws IOException {
         waits.starting(
                 () -> "the stored settings of listener " + endpoint.name() + " to load",
-                node.vertx().timer(ms).toCompletionStage());
+                node.timers().pause(ms).toCompletionStage());
     }
 
     private OpenListener secured(ListenerEndpoint endpoint, int port) {

@@ -70,7 +70,8 @@ final class BrokerRouter {
         this.coordination = coordination;
         this.limits = limits;
         this.stateTopics = stateTopics;
-        this.unconfirmed = new UnconfirmedWrites(controlPlane::image, successors::send, node.clock(), this::after);
+        this.unconfirmed =
+                new UnconfirmedWrites(controlPlane::image, successors::send, node.clock(), node.timers()::after);
     }
 
     UnconfirmedWrites unconfirmed() {
@@ -97,14 +98,14 @@ final class BrokerRouter {
                 node.config().nodeId(),
                 controlPlane,
                 id -> progress.send(id, PeerRequest.appliedMetadataOffset()),
-                this::after);
+                node.timers());
         TopicAutoCreation creation = new TopicAutoCreation(
                 controlPlane,
                 config,
                 stateTopicSettings(),
                 admission,
                 visibility,
-                this::after,
+                node.timers(),
                 knownCauses(),
                 node.metrics().traffic().topicChanges());
         ClusterServices cluster = new ClusterServices(
@@ -112,7 +113,7 @@ final class BrokerRouter {
                 config,
                 controlPlane,
                 replicas.leaders(),
-                this::after,
+                node.timers(),
                 node.network().longWork());
         ClusterApis.addTo(routes, cluster, creation, admission);
         TelemetryApis.addTo(routes, telemetry);
@@ -123,7 +124,7 @@ final class BrokerRouter {
         status.addTo(routes);
         addGroups(routes, creation, stopNotice);
         new StateTopicWait(cluster, stateTopics, visibility).addTo(routes);
-        new TransactionEndWait(coordination.transactions(), this::after).addTo(routes);
+        new TransactionEndWait(coordination.transactions(), node.timers()).addTo(routes);
         new OffsetAnswerWatch(node.metrics().traffic().offsetAnswers(), replicas.partitions(), controlPlane::image)
                 .addTo(routes);
         new CommitWatch(node.metrics().traffic().commits(), node.clock()).addTo(routes);
@@ -219,10 +220,5 @@ final class BrokerRouter {
 
     private KnownCauses knownCauses() {
         return node.network().refusals().counts().causes();
-    }
-
-    /** Not on the disk workers: a wait must end even if they hang. */
-    private void after(long delayMs, Runnable task) {
-        node.timers().after(delayMs, task);
     }
 }

@@ -27,7 +27,6 @@ import io.highwater.controlplane.format.RestoredCluster;
 import io.highwater.coordination.group.GroupCoordination;
 import io.highwater.coordination.txn.FencingListener;
 import io.highwater.coordination.txn.TransactionCoordination;
-import io.highwater.scheduling.Clock;
 import io.highwater.scheduling.Retry;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;

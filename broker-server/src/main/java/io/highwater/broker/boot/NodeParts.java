@@ -9,7 +9,7 @@ import io.highwater.broker.config.LiveConfig;
 import io.highwater.broker.metrics.Metrics;
 import io.highwater.broker.net.NetworkContext;
 import io.highwater.broker.security.Certificates;
-import io.highwater.broker.time.LoopTimers;
+import io.highwater.broker.time.LoopClock;
 import io.highwater.controlplane.ControlPlane;
 import io.highwater.controlplane.NodeIdentity;
 import io.highwater.controlplane.access.PluginThreads;
@@ -41,8 +41,9 @@ record NodeParts(
         return host.clock();
     }
 
-    LoopTimers timers() {
-        return new LoopTimers(vertx, clock());
+    /** Not on the disk workers: a wait must end even if they hang. */
+    LoopClock timers() {
+        return new LoopClock(vertx, clock());
     }
 
     /** For the handlers of settings on one kind of listener. */

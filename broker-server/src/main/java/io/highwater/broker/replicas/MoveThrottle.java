@@ -1,8 +1,8 @@
 package io.highwater.broker.replicas;
 
 import io.highwater.broker.config.LiveConfig;
-import io.highwater.scheduling.Clock;
 import io.highwater.scheduling.RateBucket;
+import io.highwater.scheduling.Stopwatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -17,11 +17,13 @@ final class MoveThrottle {
     private static final long MAX_STEP_BYTES = 16 << 20;
 
     private final LiveConfig config;
-    private final Clock clock;
+
+    /** Real time, in which the copier waits too. */
+    private final Stopwatch age = new Stopwatch();
+
     private @Nullable RateBucket bucket;
 
-    MoveThrottle(LiveConfig config, Clock clock) {
-        this.clock = clock;
+    MoveThrottle(LiveConfig config) {
         this.config = config;
     }
 
@@ -44,7 +46,7 @@ final class MoveThrottle {
     }
 
     private synchronized long take(long bytes, double rate) {
-        long nowNanos = clock.nanos();
+        long nowNanos = age.elapsedNanos();
         if (bucket == null || bucket.perSecond() != rate) {
             int savedSeconds = config.current().getInt("alter.log.dirs.replication.quota.window.size.seconds");
             bucket = RateBucket.empty(rate, savedSeconds, nowNanos);

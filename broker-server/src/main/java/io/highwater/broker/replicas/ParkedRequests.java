@@ -74,6 +74,9 @@ public final class ParkedRequests implements RoleListener {
         }
 
         void check() {
+            if (ended.future().isComplete()) {
+                return;
+            }
             asleep.add(this); // first, so that a change during the check wakes it again
             boolean waits = mustWait.getAsBoolean();
             if (!waits || isOverdue || ended.future().isComplete()) {

@@ -3,7 +3,6 @@ package io.highwater.broker.replicas;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.disk.DiskWorkers;
 import io.highwater.broker.partition.Partition;
-import io.highwater.scheduling.Clock;
 import io.highwater.storage.dir.PartitionDirectory.Kind;
 import io.highwater.storage.log.LogCopy;
 import java.io.IOException;
@@ -69,14 +68,13 @@ final class ReplicaMoves {
         this.map = shared.map();
         this.directories = shared.directories();
         BrokerConfig config = shared.settings().config().current();
-        Clock clock = shared.partitions().clock();
         this.copiers = new DiskWorkers(
                 config.value("num.replica.alter.log.dirs.threads") instanceof Integer threads
                         ? Math.max(1, threads)
                         : config.logDirs().size(),
                 Long.MAX_VALUE,
-                clock);
-        this.throttle = new MoveThrottle(shared.settings().config(), clock);
+                shared.partitions().clock());
+        this.throttle = new MoveThrottle(shared.settings().config());
         this.placement = shared.placement();
         this.store = store;
         this.reopening = reopening;

@@ -2,28 +2,35 @@ package io.highwater.broker.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.scheduling.Clock;
 import io.vertx.core.Future;
 import java.util.Comparator;
 import java.util.PriorityQueue;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /** Delays whose time begins at 0, when {@link Requests} arrive, and moves only if the test says so. One thread. */
-public final class SteppedDelays implements Delays {
+public final class SteppedDelays implements Clock {
     private record Due(long atMs, Runnable task) {}
 
     private final PriorityQueue<Due> due = new PriorityQueue<>(Comparator.comparingLong(Due::atMs));
     private long nowMs;
 
     @Override
-    public void after(long delayMs, Runnable task) {
-        due.add(new Due(nowMs + delayMs, task));
+    public Runnable after(long delayMs, Runnable task) {
+        Due timer = new Due(nowMs + delayMs, task);
+        due.add(timer);
+        return () -> due.remove(timer);
     }
 
     @Override
-    public long nowNanos() {
-        return TimeUnit.MILLISECONDS.toNanos(nowMs);
+    public long monotonicMs() {
+        return nowMs;
+    }
+
+    @Override
+    public long wallMs() {
+        return nowMs;
     }
 
     public void advance(long ms) {
@@ -49,6 +56,6 @@ public final class SteppedDelays implements Delays {
     public ApiRequest request(ApiMessage body) {
         ApiKeys api = ApiKeys.forId(body.apiKey());
         ApiRequest early = Requests.request(api, api.latestVersion(), body);
-        return new ApiRequest(api, early.header(), body, 0, early.client(), nowNanos(), () -> {});
+        return new ApiRequest(api, early.header(), body, 0, early.client(), nanos(), () -> {});
     }
 }

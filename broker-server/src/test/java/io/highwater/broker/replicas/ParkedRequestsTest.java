@@ -291,6 +291,7 @@ class ParkedRequestsTest {
                 node.isCutOff = true;
             }
             case LATE_FOLLOWER -> {
+                node.register(OTHER, 1);
                 change(2, 2, TestNode.ID, BOTH);
                 node.links.look(Set.of(OTHER), node.clock.monotonicMs() - 60_000);
                 node.mayBeReplaced = true;
@@ -361,8 +362,8 @@ class ParkedRequestsTest {
                 new TrafficMetrics(),
                 new Metrics(1, TestMetrics.USUAL).waits(),
                 () -> Runnable::run);
-        var sessions =
-                new FetchSessions(10, MemoryBudget.ofProcess(node.clock).pool(Pool.FETCH_SESSIONS), node.clock::monotonicMs);
+        var sessions = new FetchSessions(
+                10, MemoryBudget.ofProcess(node.clock).pool(Pool.FETCH_SESSIONS), node.clock::monotonicMs);
         var body = new FetchRequestData().setReplicaId(OTHER);
         new FetchHandler(services, sessions, node.links)
                 .handle(Requests.request(ApiKeys.FETCH, 12, body), body)

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -81,8 +82,16 @@ public final class SkippingClock implements Clock {
         skippedMs.addAndGet(ms);
         for (Timer timer : List.copyOf(timers)) {
             if (!timer.task.isDone() && nanos() - timer.dueNanos >= 0) {
-                CompletableFuture.runAsync(timer.task, timer.executor).join();
+                run(timer);
             }
+        }
+    }
+
+    private static void run(Timer timer) {
+        try {
+            CompletableFuture.runAsync(timer.task, timer.executor).join();
+        } catch (RejectedExecutionException stopped) {
+            timer.task.cancel(false);
         }
     }
 

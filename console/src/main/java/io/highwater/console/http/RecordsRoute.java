@@ -51,13 +51,13 @@ public final class RecordsRoute implements HttpRoutes {
     }
 
     private record One(@JsonUnwrapped ShownRecord record, Coverage coverage) {
-        static One of(ShownRecord record) {
+        static One of(ShownRecord record, long wallMs) {
             List<String> gaps = record.lacksParts()
                             || Stream.of(record.decodedKey(), record.decodedValue())
                                     .anyMatch(part -> part != null && part.cut())
                     ? List.of("The record is too large to be shown whole.")
                     : List.of();
-            return new One(record, Coverage.of(node.clock().wallMs(), gaps));
+            return new One(record, Coverage.of(wallMs, gaps));
         }
     }
 
@@ -123,8 +123,8 @@ public final class RecordsRoute implements HttpRoutes {
         if (part == null) {
             answer(
                     request,
-                    (searches, isGone) ->
-                            searches.record(topic, partition, at, isGone).thenApply(One::of));
+                    (searches, isGone) -> searches.record(topic, partition, at, isGone)
+                            .thenApply(found -> One.of(found, node.clock().wallMs())));
             return;
         }
         String file = topic.name() + "-" + partition + "-" + offset + (part.equals(PartName.VALUE) ? "" : "-" + part);

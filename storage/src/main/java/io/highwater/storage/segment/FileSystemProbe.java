@@ -1,5 +1,6 @@
 package io.highwater.storage.segment;
 
+import io.highwater.scheduling.Clock;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.channels.FileChannel.MapMode;
@@ -18,7 +19,7 @@ public record FileSystemProbe(@Nullable String mapFailure, boolean ignoresCase) 
     /** A disk that takes no file at all gives no finding here: opening its directory reports that. */
     public static FileSystemProbe of(Path directory) {
         // Several nodes may probe the same parent of their new directories.
-        String name = ".highwater-probe-" + Thread.currentThread().threadId() + "-" + System.nanoTime();
+        String name = ".highwater-probe-" + Thread.currentThread().threadId() + "-" + Clock.SYSTEM.nanos();
         Path path = directory.resolve(name);
         try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
             file.write(0);

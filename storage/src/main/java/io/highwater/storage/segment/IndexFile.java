@@ -1,5 +1,6 @@
 package io.highwater.storage.segment;
 
+import io.highwater.scheduling.Clock;
 import io.highwater.storage.system.FileBytes;
 import io.highwater.storage.system.FileRules;
 import io.highwater.storage.system.OperatingSystem;
@@ -195,7 +196,7 @@ final class IndexFile {
             int end = Math.min(roundUpToPage(needed), mapped().sizeBytes());
             readThroughFile(startOfLastEntry(), end);
             // Without asking again: ZFS has a cache of its own, so the answer would stay the same.
-            loadedEnd = new LoadedEnd(startOfLastEntry(), end, System.nanoTime());
+            loadedEnd = new LoadedEnd(startOfLastEntry(), end, Clock.SYSTEM.nanos());
         }
     }
 
@@ -232,7 +233,7 @@ final class IndexFile {
         }
         int end = Math.min(roundUpToPage(needed), current.sizeBytes());
         boolean isLoaded = current.isLoaded(start, end - start);
-        loadedEnd = isLoaded ? new LoadedEnd(start, end, System.nanoTime()) : null;
+        loadedEnd = isLoaded ? new LoadedEnd(start, end, Clock.SYSTEM.nanos()) : null;
         return isLoaded;
     }
 
@@ -241,7 +242,7 @@ final class IndexFile {
         return known != null
                 && start >= known.start
                 && end <= known.end
-                && System.nanoTime() - known.atNanos < END_LOADED_NANOS;
+                && Clock.SYSTEM.nanos() - known.atNanos < END_LOADED_NANOS;
     }
 
     private int startOfLastEntry() {

@@ -1,5 +1,6 @@
 package io.highwater.storage.segment;
 
+import io.highwater.scheduling.Clock;
 import io.highwater.storage.system.FileBytes;
 import io.highwater.storage.system.FileRules;
 import io.highwater.storage.system.OperatingSystem;
@@ -147,7 +148,7 @@ final class LogFile implements Closeable {
 
     /** Uses an open channel to an empty file, and closes it in the end. */
     static LogFile over(Supplier<Path> path, FileChannel channel, int largestSize) {
-        return new LogFile(path, channel, 0, largestSize, System.currentTimeMillis());
+        return new LogFile(path, channel, 0, largestSize, Clock.SYSTEM.wallMs());
     }
 
     /** The arena of its mappings, which the segment's indexes share. */
@@ -505,7 +506,7 @@ final class LogFile implements Closeable {
     }
 
     private void appended(int size) throws IOException {
-        modifiedMs = System.currentTimeMillis();
+        modifiedMs = Clock.SYSTEM.wallMs();
         lengthBeforeAppend = length;
         end += size;
         if (end >= length) {

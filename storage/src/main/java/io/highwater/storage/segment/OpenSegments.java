@@ -1,5 +1,6 @@
 package io.highwater.storage.segment;
 
+import io.highwater.scheduling.Clock;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,7 +57,7 @@ public final class OpenSegments {
 
     /** Keeps at most so many files open: one for each segment, and one for its transaction index. */
     public OpenSegments(int files) {
-        this(files, new PageCacheClock(System::nanoTime));
+        this(files, new PageCacheClock(Clock.SYSTEM::nanos));
     }
 
     /** @param clock tells which of their pages count as cached */

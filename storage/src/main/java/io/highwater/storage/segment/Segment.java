@@ -1,5 +1,6 @@
 package io.highwater.storage.segment;
 
+import io.highwater.scheduling.Clock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -351,12 +352,12 @@ public final class Segment {
 
     /** Call before {@link #close}: after this time, its slices are {@linkplain LogSlice#isOverdue overdue}. */
     public void limitReadersTo(long delayMs) {
-        overdueAtNanos = System.nanoTime() + Math.min(TimeUnit.MILLISECONDS.toNanos(delayMs), Long.MAX_VALUE / 2);
+        overdueAtNanos = Clock.SYSTEM.nanos() + Math.min(TimeUnit.MILLISECONDS.toNanos(delayMs), Long.MAX_VALUE / 2);
     }
 
     boolean areReadersOverdue() {
         Long atNanos = overdueAtNanos;
-        return atNanos != null && System.nanoTime() - atNanos >= 0;
+        return atNanos != null && Clock.SYSTEM.nanos() - atNanos >= 0;
     }
 
     /** Returns the owner's lease: the files are closed after the last reader. */

@@ -94,7 +94,7 @@ final class LinuxMessages {
     private static Optional<String> writeToFullDevice() throws IOException {
         try (FileChannel full = FileChannel.open(Path.of("/dev/full"), StandardOpenOption.WRITE)) {
             try {
-                full.write(ByteBuffer.allocate(1));
+                FileBytes.write(full, ByteBuffer.allocate(1));
                 return Optional.empty();
             } catch (IOException e) {
                 return Optional.ofNullable(e.getMessage());

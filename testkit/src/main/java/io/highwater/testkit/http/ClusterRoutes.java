@@ -1,6 +1,5 @@
 package io.highwater.testkit.http;
 
-import io.highwater.scheduling.Clock;
 import io.highwater.testkit.HighwaterTestCluster;
 import io.highwater.testkit.TestBroker;
 import io.highwater.testkit.http.KitRoute.Nothing;
@@ -101,11 +100,6 @@ record ClusterRoutes(HighwaterTestCluster cluster, FaultRoutes faults) {
 
     private BrokerStatus describe(TestBroker broker) {
         return new BrokerStatus(
-                broker.id(),
-                broker.address(),
-                broker.isRunning(),
-                broker.isPaused(),
-                cluster.isFenced(broker.id()),
-                Clock.SYSTEM);
+                broker.id(), broker.address(), broker.isRunning(), broker.isPaused(), cluster.isFenced(broker.id()));
     }
 }

@@ -173,11 +173,6 @@ class DownloadsSweepTest {
         };
         RateBucket unlimited = new RateBucket(1e18, 1, clock.nanos());
         return new RemoteReader(
-                new RemoteStore(store, Clock.SYSTEM),
-                onlyQueues,
-                unlimited,
-                CACHE_BYTES,
-                Integer.MAX_VALUE,
-                clock);
+                new RemoteStore(store, Clock.SYSTEM), onlyQueues, unlimited, CACHE_BYTES, Integer.MAX_VALUE, clock);
     }
 }

@@ -1,13 +1,13 @@
 package io.highwater.broker.api.cluster;
 
 import io.highwater.broker.api.ApiRequest;
-import io.highwater.broker.api.Delays;
 import io.highwater.broker.api.RequestRouter;
 import io.highwater.broker.api.RetryWait;
 import io.highwater.controlplane.BrokerView;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.ControlPlane;
 import io.highwater.controlplane.access.ErrorAnswers;
+import io.highwater.scheduling.Clock;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,7 +50,7 @@ public final class ChangeVisibility {
     private final int nodeId;
     private final ControlPlane controlPlane;
     private final IntFunction<Future<Long>> appliedOffsetOf;
-    private final Delays delays;
+    private final Clock clock;
     private final OffsetQuestion committed;
     private final RetryWait forController;
     private final RetryWait forThisBroker;
@@ -61,14 +61,14 @@ public final class ChangeVisibility {
 
     /** @param appliedOffsetOf asks another broker for the last offset of the metadata log that it has applied */
     public ChangeVisibility(
-            int nodeId, ControlPlane controlPlane, IntFunction<Future<Long>> appliedOffsetOf, Delays delays) {
+            int nodeId, ControlPlane controlPlane, IntFunction<Future<Long>> appliedOffsetOf, Clock clock) {
         this.nodeId = nodeId;
         this.controlPlane = controlPlane;
         this.appliedOffsetOf = appliedOffsetOf;
-        this.delays = delays;
-        this.committed = new OffsetQuestion(this::askController, delays);
-        this.forController = new RetryWait(delays);
-        this.forThisBroker = new RetryWait(delays);
+        this.clock = clock;
+        this.committed = new OffsetQuestion(this::askController, clock);
+        this.forController = new RetryWait(clock);
+        this.forThisBroker = new RetryWait(clock);
     }
 
     /** Makes the handlers of all changes wait. Refusals wait too: a topic that "exists already" must be visible. */
@@ -121,13 +121,13 @@ public final class ChangeVisibility {
 
     /** Another broker. */
     private final class Peer {
-        private final RetryWait wait = new RetryWait(delays);
+        private final RetryWait wait = new RetryWait(clock);
         private final OffsetQuestion question;
         private volatile long appliedOffset = -1;
 
         Peer(int id) {
             question = new OffsetQuestion(
-                    () -> appliedOffsetOf.apply(id).onSuccess(offset -> appliedOffset = offset), delays);
+                    () -> appliedOffsetOf.apply(id).onSuccess(offset -> appliedOffset = offset), clock);
         }
 
         Future<Void> await(ApiRequest request, long offset) {

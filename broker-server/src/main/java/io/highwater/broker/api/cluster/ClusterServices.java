@@ -1,9 +1,9 @@
 package io.highwater.broker.api.cluster;
 
-import io.highwater.broker.api.Delays;
 import io.highwater.broker.api.LongWork;
 import io.highwater.broker.config.LiveConfig;
 import io.highwater.controlplane.ControlPlane;
+import io.highwater.scheduling.Clock;
 
 /**
  * The objects that the handlers of this package use.
@@ -20,5 +20,5 @@ public record ClusterServices(
         LiveConfig config,
         ControlPlane controlPlane,
         LeadersServing leaders,
-        Delays delays,
+        Clock clock,
         LongWork longWork) {}

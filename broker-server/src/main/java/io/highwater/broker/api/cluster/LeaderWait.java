@@ -39,8 +39,8 @@ public final class LeaderWait {
         this.longWork = services.longWork();
         this.image = services.controlPlane()::image;
         this.leaders = services.leaders();
-        this.forLeaders = new RetryWait(services.delays());
-        this.forAnyBroker = new RetryWait(services.delays());
+        this.forLeaders = new RetryWait(services.clock());
+        this.forAnyBroker = new RetryWait(services.clock());
     }
 
     /**

@@ -1,7 +1,7 @@
 package io.highwater.broker.api.cluster;
 
-import io.highwater.broker.api.Delays;
 import io.highwater.broker.api.RetryWait;
+import io.highwater.scheduling.Clock;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.function.Supplier;
@@ -13,21 +13,21 @@ import org.jspecify.annotations.Nullable;
  */
 final class OffsetQuestion {
     private final Supplier<Future<Long>> send;
-    private final Delays delays;
+    private final Clock clock;
     private boolean isInFlight;
     private long sentAtNanos;
     private @Nullable Promise<Long> next;
 
-    OffsetQuestion(Supplier<Future<Long>> send, Delays delays) {
+    OffsetQuestion(Supplier<Future<Long>> send, Clock clock) {
         this.send = send;
-        this.delays = delays;
+        this.clock = clock;
     }
 
     /** The answer to a question that is sent after this call. Fails at once while the node is silent. */
     Future<Long> ask() {
         Future<Long> answer;
         synchronized (this) {
-            if (isInFlight && delays.msSince(sentAtNanos) >= RetryWait.MAX_MS) {
+            if (isInFlight && clock.msSince(sentAtNanos) >= RetryWait.MAX_MS) {
                 return Future.failedFuture("the last question has no answer yet");
             }
             if (next == null) {
@@ -48,7 +48,7 @@ final class OffsetQuestion {
             answer = next;
             next = null;
             isInFlight = true;
-            sentAtNanos = delays.nowNanos();
+            sentAtNanos = clock.nanos();
         }
         send.get().onComplete(result -> {
             synchronized (this) {

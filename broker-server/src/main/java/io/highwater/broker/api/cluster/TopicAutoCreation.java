@@ -1,7 +1,6 @@
 package io.highwater.broker.api.cluster;
 
 import io.highwater.broker.api.ApiRequest;
-import io.highwater.broker.api.Delays;
 import io.highwater.broker.api.RetryWait;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.LiveConfig;
@@ -11,6 +10,7 @@ import io.highwater.broker.limits.StateLimit;
 import io.highwater.controlplane.ControlPlane;
 import io.highwater.controlplane.access.Caller;
 import io.highwater.coordination.runtime.StateTopicSettings;
+import io.highwater.scheduling.Clock;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.Collection;
@@ -55,6 +55,7 @@ public final class TopicAutoCreation {
     private final ChangeVisibility visibility;
     private final KnownCauses causes;
     private final TopicChanges changes;
+    private final Clock clock;
     private final RetryWait forController;
     private final RetryWait forCreations;
 
@@ -71,14 +72,15 @@ public final class TopicAutoCreation {
             List<StateTopicSettings> stateTopics,
             PartitionAdmission admission,
             ChangeVisibility visibility,
-            Delays delays,
+            Clock clock,
             KnownCauses causes,
             TopicChanges changes) {
         this.changes = changes;
         this.causes = causes;
         this.visibility = visibility;
-        this.forController = new RetryWait(delays);
-        this.forCreations = new RetryWait(delays);
+        this.clock = clock;
+        this.forController = new RetryWait(clock);
+        this.forCreations = new RetryWait(clock);
         this.admission = admission;
         this.controlPlane = controlPlane;
         this.config = config;
@@ -121,7 +123,7 @@ public final class TopicAutoCreation {
                         topic.name(),
                         topic.topicId(),
                         topic.numPartitions(),
-                        request.act(System.currentTimeMillis()))));
+                        request.act(clock.wallMs()))));
         if (created == null) {
             toCreate.forEach(topic -> toTell.put(topic.name(), StateLimit.ERROR));
             visible.complete();

@@ -1,10 +1,10 @@
 package io.highwater.broker.api.fetch;
 
-import io.highwater.scheduling.Clock;
 import io.highwater.broker.api.Client;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.replicas.Partitions;
 import io.highwater.replication.health.FollowerLinks;
+import io.highwater.scheduling.Clock;
 import io.vertx.core.Future;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class FollowerWatch {
     private final Partitions partitions;
-private final Clock clock;
+    private final Clock clock;
     private final FollowerLinks links;
 
     /** The sessions of each follower with an open connection, one for each of its fetchers. Guarded by this. */
@@ -33,7 +33,7 @@ private final Clock clock;
 
     FollowerWatch(Partitions partitions, FollowerLinks links) {
         this.partitions = partitions;
-this.clock = partitions.clock();
+        this.clock = partitions.clock();
         this.links = links;
     }
 
@@ -51,8 +51,7 @@ this.clock = partitions.clock();
             partitions.parked().wake();
         }
         return answer.get().map(response -> {
-            links.onResponse(
-                    id, connection, recordBytes(response), clock.monotonicMs());
+            links.onResponse(id, connection, recordBytes(response), clock.monotonicMs());
             return response;
         });
     }
@@ -75,8 +74,7 @@ this.clock = partitions.clock();
             client.closed().onComplete(closed -> {
                 List<RequestedPartition> lost = lost(replicaId, client);
                 // A follower resets the connection to a leader that is slow. It may need over a second for a new one.
-                if (closed.succeeded()
-                        && !links.hasWaitedLong(replicaId, clock.monotonicMs())) {
+                if (closed.succeeded() && !links.hasWaitedLong(replicaId, clock.monotonicMs())) {
                     tell(lost, replicaId);
                 }
             });

@@ -32,7 +32,7 @@ public final class StateTopicWait {
         this.topics = topics;
         this.visibility = visibility;
         this.leaders = new LeaderWait(services);
-        this.forCreation = new RetryWait(services.delays());
+        this.forCreation = new RetryWait(services.clock());
     }
 
     /** Wraps the handlers that create state topics. */

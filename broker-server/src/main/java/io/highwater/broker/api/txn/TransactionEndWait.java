@@ -1,10 +1,10 @@
 package io.highwater.broker.api.txn;
 
 import io.highwater.broker.api.ApiRequest;
-import io.highwater.broker.api.Delays;
 import io.highwater.broker.api.RequestRouter;
 import io.highwater.broker.api.RetryWait;
 import io.highwater.coordination.txn.TransactionCoordination;
+import io.highwater.scheduling.Clock;
 import io.vertx.core.Future;
 import java.util.function.Supplier;
 import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
@@ -25,11 +25,11 @@ public final class TransactionEndWait {
     private static final short CONCURRENT = Errors.CONCURRENT_TRANSACTIONS.code();
 
     private final TransactionCoordination transactions;
-    private final Delays delays;
+    private final Clock clock;
 
-    public TransactionEndWait(TransactionCoordination transactions, Delays delays) {
+    public TransactionEndWait(TransactionCoordination transactions, Clock clock) {
         this.transactions = transactions;
-        this.delays = delays;
+        this.clock = clock;
     }
 
     /** Wraps the handlers with which a client begins a transaction. */
@@ -49,7 +49,7 @@ public final class TransactionEndWait {
             Future<Void> ended = Future.fromCompletionStage(transactions.whenEnded(id, RetryWait.MAX_MS));
             // A client that has given the request up may be in a later transaction by now.
             return RetryWait.then(
-                    RetryWait.inFull(delays, request, ended),
+                    RetryWait.inFull(clock, request, ended),
                     request,
                     () -> ended.isComplete() && !request.client().closed().isComplete() ? handler.get() : first);
         });

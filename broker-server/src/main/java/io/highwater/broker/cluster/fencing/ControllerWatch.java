@@ -5,7 +5,7 @@ import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.inspection.Condition;
 import io.highwater.broker.peer.HealthFields;
 import io.highwater.broker.peer.Registrations;
-import io.highwater.broker.time.LoopTimers;
+import io.highwater.broker.time.LoopClock;
 import io.highwater.controlplane.BrokerView;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.ControlPlane;
@@ -124,7 +124,7 @@ public final class ControllerWatch implements AutoCloseable {
         }
         tickMs = nextTickMs();
         cancelTick.run();
-        cancelTick = new LoopTimers(context.owner(), clock).after(tickMs, this::onTick);
+        cancelTick = new LoopClock(context.owner(), clock).after(tickMs, this::onTick);
         long nowMs = clock.monotonicMs();
         health.onBrokers(Registrations.of(controlPlane.image()), nowMs);
         reports = health.reports(nowMs);

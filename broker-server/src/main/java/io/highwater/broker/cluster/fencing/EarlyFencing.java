@@ -7,7 +7,7 @@ import io.highwater.broker.config.TopicSettings;
 import io.highwater.broker.inspection.Condition;
 import io.highwater.broker.peer.Copies;
 import io.highwater.broker.peer.InterBrokerListenerField;
-import io.highwater.broker.time.LoopTimers;
+import io.highwater.broker.time.LoopClock;
 import io.highwater.controlplane.BrokerView;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.ControlPlane;
@@ -186,7 +186,7 @@ final class EarlyFencing implements AutoCloseable, FencingEffect.Performer {
         cancelCheck.run();
         long dueMs = Math.min(detector.nextAttemptMs(), detector.nextFencingMs()) - clock.monotonicMs();
         if (dueMs < tickMs) {
-            cancelCheck = new LoopTimers(vertx, clock).after(Math.max(1, dueMs), this::check);
+            cancelCheck = new LoopClock(vertx, clock).after(Math.max(1, dueMs), this::check);
         }
     }
 

@@ -3,7 +3,7 @@ package io.highwater.broker.observe.http;
 import io.highwater.broker.limits.memory.MemoryBudget;
 import io.highwater.broker.peer.SendProgress;
 import io.highwater.broker.security.RefusedClientLog;
-import io.highwater.broker.time.LoopTimers;
+import io.highwater.broker.time.LoopClock;
 import io.highwater.scheduling.Clock;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -123,7 +123,7 @@ final class HttpConnections {
 
     /** Begins to check them. */
     void watch(Vertx vertx) {
-        endChecks = new LoopTimers(vertx, clock()).every(limits.lookMs, limits.lookMs, this::checkAll);
+        endChecks = new LoopClock(vertx, clock()).every(limits.lookMs, limits.lookMs, this::checkAll);
     }
 
     /** Ends the checks. */

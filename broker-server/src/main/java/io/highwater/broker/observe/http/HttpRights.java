@@ -6,7 +6,7 @@ import io.highwater.broker.limits.queue.TurnQueue;
 import io.highwater.broker.security.HttpLogins;
 import io.highwater.broker.security.HttpTickets;
 import io.highwater.broker.security.RefusedClientLog;
-import io.highwater.broker.time.LoopTimers;
+import io.highwater.broker.time.LoopClock;
 import io.highwater.controlplane.access.Access;
 import io.highwater.controlplane.access.Authorizer;
 import io.highwater.controlplane.access.Caller;
@@ -65,7 +65,7 @@ public final class HttpRights {
     private static final KafkaPrincipal STRANGER =
             new KafkaPrincipal(KafkaPrincipal.USER_TYPE, "highwater-http-stranger");
 
-    private final LoopTimers timers;
+    private final LoopClock timers;
     private final HttpLogins logins;
     private final Authorizer authorizer;
     private final BooleanSupplier isLoaded;
@@ -97,7 +97,7 @@ public final class HttpRights {
      * @param failureDelayMs {@code connection.failed.authentication.delay.ms}
      */
     public HttpRights(
-            LoopTimers timers,
+            LoopClock timers,
             HttpLogins logins,
             Authorizer authorizer,
             BooleanSupplier isLoaded,
@@ -105,8 +105,8 @@ public final class HttpRights {
             HttpRules rules) {
         this.rules = rules;
         this.timers = timers;
-        this.tickets = new HttpTickets(timers.clock());
-        this.passwords = new TurnQueue(PASSWORDS_AT_ONCE, timers.clock().delayed(MemoryBudget.TICK_MS));
+        this.tickets = new HttpTickets(timers);
+        this.passwords = new TurnQueue(PASSWORDS_AT_ONCE, timers.delayed(MemoryBudget.TICK_MS));
         this.logins = logins;
         this.authorizer = authorizer;
         this.isLoaded = isLoaded;

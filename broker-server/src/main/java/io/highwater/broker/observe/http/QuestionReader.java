@@ -1,6 +1,6 @@
 package io.highwater.broker.observe.http;
 
-import io.highwater.broker.time.LoopTimers;
+import io.highwater.broker.time.LoopClock;
 import io.highwater.scheduling.Clock;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -42,7 +42,7 @@ final class QuestionReader {
     static void read(HttpServerRequest request, Clock clock, Consumer<Supplier<String>> onArrived) {
         QuestionReader reader = new QuestionReader(request);
         Vertx vertx = Objects.requireNonNull(Vertx.currentContext()).owner();
-        Runnable cancelLimit = new LoopTimers(vertx, clock)
+        Runnable cancelLimit = new LoopClock(vertx, clock)
                 .after(MOST_MS, () -> reader.client.close("its question has not arrived within " + MOST_MS + " ms"));
         request.handler(reader::add)
                 .end()

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.highwater.broker.api.FakeControlPlane;
 import io.highwater.broker.api.LongWork;
 import io.highwater.broker.api.Requests;
+import io.highwater.broker.api.SteppedDelays;
 import io.highwater.broker.api.TestCluster;
 import io.highwater.broker.config.LiveConfig;
 import io.highwater.broker.limits.memory.MemoryBudget;
@@ -160,7 +161,7 @@ class DescribeHandlersTest {
                 config,
                 controlPlane,
                 partition -> true,
-                (delay, task) -> {},
+                new SteppedDelays(),
                 new LongWork(MemoryBudget.ofProcess(Clock.SYSTEM)));
     }
 

@@ -22,6 +22,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -48,10 +49,20 @@ class StallWatchTest {
 
     @BeforeEach
     void watch() {
-        stopWatching = StallWatch.watch(stalls::add);
-        stopWatchingForBugs = StallWatch.watchForBugs(false, bug::complete);
-        stopWatchingForCpu = StallWatch.watchForBugs(true, bugWithCpu::complete);
         onLoop(() -> ThreadActivity.isEventLoop(loop, loop::pendingTasks));
+        stopWatching = StallWatch.watch(ofThisTest(stalls::add));
+        stopWatchingForBugs = StallWatch.watchForBugs(false, ofThisTest(bug::complete));
+        stopWatchingForCpu = StallWatch.watchForBugs(true, ofThisTest(bugWithCpu::complete));
+    }
+
+    /** The watch sees the whole JVM, also event loops that earlier tests have left. */
+    private Consumer<Stall> ofThisTest(Consumer<Stall> listener) {
+        String loopName = loop.threadProperties().name();
+        return stall -> {
+            if (stall.thread().equals(loopName) || stall.stack().toString().contains("StallWatchTest")) {
+                listener.accept(stall);
+            }
+        };
     }
 
     @AfterEach

@@ -15,7 +15,7 @@ import io.highwater.broker.security.ListenerStores;
 import io.highwater.broker.security.RefusedClientLog;
 import io.highwater.broker.security.TestCertificate;
 import io.highwater.broker.security.TestCertificates;
-import io.highwater.broker.time.LoopTimers;
+import io.highwater.broker.time.LoopClock;
 import io.highwater.controlplane.access.Access;
 import io.highwater.controlplane.access.Authorizer;
 import io.highwater.controlplane.access.Caller;
@@ -122,7 +122,7 @@ class HttpRightsTest {
                         () -> null,
                         security,
                         new HttpRights(
-                                new LoopTimers(vertx, Clock.SYSTEM), logins, new ByName(), () -> isLoaded, 1, rules),
+                                new LoopClock(vertx, Clock.SYSTEM), logins, new ByName(), () -> isLoaded, 1, rules),
                         List.of(() -> List.of(Route.get("/broken", HttpRightsTest::failOnPurpose))),
                         MemoryBudget.ofProcess(Clock.SYSTEM))
                 .start(vertx.getOrCreateContext(), "127.0.0.1", 0)
@@ -211,7 +211,7 @@ class HttpRightsTest {
         for (boolean isInterBroker : List.of(false, true)) {
             for (Authorizer acls : List.of(Authorizer.ALLOWS_EVERYTHING, new ByName())) {
                 HttpRights rights =
-                        new HttpRights(new LoopTimers(vertx, Clock.SYSTEM), logins, acls, () -> true, 1, WITH_ACLS);
+                        new HttpRights(new LoopClock(vertx, Clock.SYSTEM), logins, acls, () -> true, 1, WITH_ACLS);
                 Caller caller = new Caller(KafkaPrincipal.ANONYMOUS, here, "INSIDE", SecurityProtocol.SSL);
 
                 assertThat(rights.ticketFor(new HttpRights.Question(caller, acls), isInterBroker) != null)
@@ -251,7 +251,12 @@ class HttpRightsTest {
             node.start(
                     () -> List.of(Route.get("/", request -> HttpEndpoint.answerReadiness(request, null))),
                     new HttpRights(
-                            new LoopTimers(node.vertx, Clock.SYSTEM), logins, new ByName(), () -> arrived.incrementAndGet() > 0, 1, WITH_ACLS));
+                            new LoopClock(node.vertx, Clock.SYSTEM),
+                            logins,
+                            new ByName(),
+                            () -> arrived.incrementAndGet() > 0,
+                            1,
+                            WITH_ACLS));
             List<Socket> fleet = new ArrayList<>();
             for (int i = 0; i < 100; i++) {
                 String login = "Authorization: " + basic(SlowPasswords.USER + ":" + i) + "\r\nHost:";

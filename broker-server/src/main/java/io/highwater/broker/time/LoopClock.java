@@ -1,7 +1,6 @@
 package io.highwater.broker.time;
 
 import io.highwater.scheduling.Clock;
-import io.highwater.scheduling.Scheduler;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -10,10 +9,25 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The timers of Vert.x, by a node's clock. A task runs on the event loop that has set its timer, and must not wait.
- * After the event loops have stopped, no task runs. Any thread.
+ * A node's clock, whose timers are those of Vert.x. A task runs on the event loop that has set its timer, and must not
+ * wait. After the event loops have stopped, no task runs. Any thread.
  */
-public record LoopTimers(Vertx vertx, Clock clock) implements Scheduler {
+public record LoopClock(Vertx vertx, Clock clock) implements Clock {
+    @Override
+    public long wallMs() {
+        return clock.wallMs();
+    }
+
+    @Override
+    public long monotonicMs() {
+        return clock.monotonicMs();
+    }
+
+    @Override
+    public long nanos() {
+        return clock.nanos();
+    }
+
     @Override
     public Runnable after(long delayMs, Runnable task) {
         ContextInternal context = (ContextInternal) vertx.getOrCreateContext();
