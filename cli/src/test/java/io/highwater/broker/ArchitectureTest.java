@@ -6,10 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.Dependency;
+import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaCall;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.domain.JavaConstructorCall;
+import com.tngtech.archunit.core.domain.JavaCodeUnit;
 import com.tngtech.archunit.core.domain.JavaMethodCall;
 import com.tngtech.archunit.core.domain.PackageMatcher;
 import com.tngtech.archunit.core.domain.properties.HasOwner;
@@ -26,9 +27,8 @@ import io.highwater.broker.partition.Partition;
 import io.highwater.broker.peer.PeerRequest;
 import io.highwater.broker.security.SaslLogins;
 import io.highwater.controlplane.SteadyTime;
-import io.highwater.coordination.pattern.PatternThreads;
 import io.highwater.coordination.runtime.CoordinatorTime;
-import io.highwater.scheduling.Threads;
+import io.highwater.scheduling.Clock;
 import io.highwater.storage.segment.Segment;
 import java.io.File;
 import java.io.IOException;
@@ -46,10 +46,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
+import java.util.Timer;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ThreadFactory;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -57,7 +57,6 @@ import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.utils.Time;
-import org.apache.kafka.common.utils.internals.KafkaThread;
 import org.apache.kafka.coordinator.group.GroupShardBuilder;
 import org.apache.kafka.raft.RaftClients;
 import org.junit.jupiter.api.AfterAll;
@@ -83,6 +82,38 @@ class ArchitectureTest {
         "org.apache.kafka.storage..",
         "org.apache.kafka.server.."
     };
+
+    /** The classes outside {@code scheduling} that make a pool. */
+    private static final List<String> OWN_POOLS = List.of(
+            // Kafka's coordinator needs its own class of pool, which measures the tasks.
+            "coordination.group.GroupEngine");
+
+    /** The classes outside {@code scheduling} that set a timer without a clock. */
+    private static final List<String> OWN_TIMERS = List.of(
+            // It measures how late the timers of an event loop really are.
+            "broker.metrics.LoopMetrics");
+
+    /** The classes and packages that take {@code Clock.SYSTEM} instead of the clock of a node. */
+    private static final List<String> ON_THE_MACHINES_CLOCK = List.of(
+            // The hosts of nodes, and programs that run without one.
+            "broker.boot.NodeHost",
+            "broker.cli",
+            "tiering.rebuild",
+            // A node that has broken down must stop, whatever its clock does.
+            "broker.boot.StopRequest",
+            // They share their times with Kafka's quorum, coordinators and logins, whose timers stay real.
+            "controlplane",
+            "coordination",
+            "broker.net.LoginHandler",
+            "broker.peer.PeerLogin",
+            "broker.security.SaslExchange",
+            // Others judge by real time: the kernel the age of pages and files, a peer a certificate, and a server a
+            // call.
+            "storage",
+            "broker.security.TlsEngines",
+            "tiering.store",
+            // They measure real durations and rates.
+            "broker.metrics");
 
     private static JavaClasses classes;
 
@@ -150,17 +181,6 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage(ROOT + "scheduling.."));
-    }
-
-    @Test
-    void replicationTouchesNoClock() {
-        check(noClasses()
-                .that()
-                .resideInAPackage(ROOT + "replication..")
-                .should()
-                .callMethod(System.class, "currentTimeMillis")
-                .orShould()
-                .callMethod(System.class, "nanoTime"));
     }
 
     /** Its timers stand when the wall clock goes back. Logins compare it with the expiry of tokens. */
@@ -416,51 +436,108 @@ class ArchitectureTest {
                 .callMethod(Runtime.class, "maxMemory"));
     }
 
-    /**
-     * Other modules use Kafka's {@code KafkaThread}. It has no stack size for {@link PatternThreads}, and the built-in
-     * store also runs in releases of Kafka that have it in another package.
-     */
     @Test
-    void onlyOneFactoryMakesThreads() {
+    void onlySchedulingMakesThreadsAndPools() {
+        checkOutsideScheduling("makes a thread or a pool", ArchitectureTest::makesThreads, OWN_POOLS);
+    }
+
+    /** With two cores it has one thread, and any task of a test or an application can hold that, or its timer. */
+    @Test
+    void nothingRunsOnTheCommonPool() {
         check(noClasses()
                 .that()
-                .doNotBelongToAnyOf(Threads.class, PatternThreads.class)
-                .and()
-                .resideOutsideOfPackage(ROOT + "tiering.store")
+                .resideOutsideOfPackage(ROOT + "harness")
                 .should()
-                .callCodeUnitWhere(DescribedPredicate.describe("makes threads", ArchitectureTest::makesThreads)));
+                .accessTargetWhere(
+                        DescribedPredicate.describe("uses the common pool", ArchitectureTest::usesCommonPool)));
     }
 
-    /** With two cores, the common pool of Java 25 has one thread, and any task of a test or an application can hold it. */
+    /** Otherwise it evicts on the common pool. */
     @Test
-    void noFutureWaitsForTheCommonPool() {
-        check(noClasses()
-                .should()
-                .callCodeUnitWhere(DescribedPredicate.describe("names no executor", ArchitectureTest::lacksExecutor)));
+    void eachCacheNamesItsExecutor() {
+        assertThat(classes.stream()
+                        .flatMap(type -> type.getCodeUnits().stream())
+                        .filter(code -> callsCaffeine(code, "newBuilder") && !callsCaffeine(code, "executor"))
+                        .map(JavaCodeUnit::getFullName))
+                .isEmpty();
     }
 
-    private static boolean lacksExecutor(JavaCall<?> call) {
-        return call.getTargetOwner().getName().matches("java.util.concurrent.Complet(ableFuture|ionStage)")
-                && call.getName().matches(".*Async|delayedExecutor")
-                && call.getTarget().getRawParameterTypes().stream()
-                        .noneMatch(type -> type.isEquivalentTo(Executor.class));
+    @Test
+    void onlySchedulingReadsTheSystemsTime() {
+        checkOutsideScheduling(
+                "reads the system's time, or sets a timer by it", ArchitectureTest::readsSystemTime, OWN_TIMERS);
+    }
+
+    @Test
+    void aNodeGetsItsClockFromItsHost() {
+        checkOutsideScheduling(
+                "takes the machine's clock",
+                access -> access.getTargetOwner().isEquivalentTo(Clock.class)
+                        && access.getName().equals("SYSTEM"),
+                ON_THE_MACHINES_CLOCK);
+    }
+
+    /** Also fails for an exception that nothing needs any more. */
+    private static void checkOutsideScheduling(String what, Predicate<JavaAccess<?>> does, List<String> exceptions) {
+        List<JavaAccess<?>> found = classes.stream()
+                .filter(type -> !Set.of("scheduling", "harness").contains(layerOf(type)))
+                .flatMap(type -> type.getAccessesFromSelf().stream())
+                .filter(does)
+                .toList();
+        assertThat(found)
+                .filteredOn(access -> exceptions.stream().noneMatch(exception -> isIn(access, exception)))
+                .as("code that %s", what)
+                .map(JavaAccess::getDescription)
+                .isEmpty();
+        assertThat(exceptions).allMatch(exception -> found.stream().anyMatch(access -> isIn(access, exception)));
+    }
+
+    private static boolean isIn(JavaAccess<?> access, String classOrPackage) {
+        return access.getOriginOwner().getName().matches(ROOT + classOrPackage + "([.$].*)?");
     }
 
     /** Asks the JVM for supertypes, because the classes of libraries are not imported. */
-    private static boolean makesThreads(JavaCall<?> call) {
-        JavaClass owner = call.getTargetOwner();
-        boolean isConstructor = call instanceof JavaConstructorCall;
-        boolean makesPool = isConstructor
-                ? owner.getPackageName().equals("java.util.concurrent")
-                        && ExecutorService.class.isAssignableFrom(owner.reflect())
-                : owner.isEquivalentTo(Executors.class) && call.getName().startsWith("new");
-        boolean hasFactory = call.getTarget().getRawParameterTypes().stream()
-                .anyMatch(type -> type.isEquivalentTo(ThreadFactory.class));
-        boolean isKafkas = owner.isEquivalentTo(KafkaThread.class)
-                && call.getOriginOwner().getPackageName().startsWith(ROOT + "broker.");
-        return isKafkas
-                || (isConstructor && Thread.class.isAssignableFrom(owner.reflect()))
-                || (makesPool && !hasFactory);
+    private static boolean makesThreads(JavaAccess<?> access) {
+        JavaClass owner = access.getTargetOwner();
+        if (owner.getPackageName().equals(ROOT + "scheduling")) {
+            return false;
+        }
+        if (access.getName().equals("<init>")) {
+            boolean mayBeOne = owner.getName().matches(".*(Thread|Executor|Pool|Timer)");
+            return mayBeOne
+                    && Stream.of(Thread.class, ExecutorService.class, Timer.class)
+                            .anyMatch(kind -> kind.isAssignableFrom(owner.reflect()));
+        }
+        return is(access, "java.util.concurrent.Executors", "new.*")
+                || is(access, "java.lang.Thread", "of(Platform|Virtual)|startVirtualThread")
+                || is(access, ".*KafkaThread", "daemon|nonDaemon");
+    }
+
+    private static boolean usesCommonPool(JavaAccess<?> access) {
+        String futures = "java.util.concurrent.Complet(ableFuture|ionStage)";
+        return is(access, futures, "delayedExecutor|orTimeout|completeOnTimeout")
+                || (is(access, futures, ".*Async")
+                        && !access.getTarget().getFullName().contains(Executor.class.getName()))
+                || is(access, "java.util.concurrent.ForkJoinPool", "commonPool")
+                || is(access, "java.util..*", "parallel.*")
+                || is(access, "java.net.http.HttpClient", "sendAsync")
+                || is(access, "java.lang.Process(Handle)?", "onExit");
+    }
+
+    private static boolean readsSystemTime(JavaAccess<?> access) {
+        return is(access, "java.lang.System", "nanoTime|currentTimeMillis")
+                || is(access, "java.time..*", "now|system|systemUTC|systemDefaultZone")
+                || is(access, "io.vertx.core..*", "setTimer|setPeriodic|timer")
+                || is(access, ".*", "scheduleAtFixedRate|scheduleWithFixedDelay");
+    }
+
+    private static boolean is(JavaAccess<?> access, String owner, String name) {
+        return access.getName().matches(name)
+                && access.getTargetOwner().getName().matches(owner);
+    }
+
+    private static boolean callsCaffeine(JavaCodeUnit code, String method) {
+        return code.getMethodCallsFromSelf().stream().anyMatch(call -> is(call, ".*\\.Caffeine", method));
     }
 
     /**
@@ -477,7 +554,7 @@ class ArchitectureTest {
                 assertThat(Files.readAllLines(file).stream().filter(line -> line.contains("2") || line.contains("<<")))
                         .as("%s", file)
                         .noneMatch(doubling.asPredicate());
-                if (!file.endsWith("ElectionTimeouts.java") && !file.endsWith("LeadershipWait.java")) {
+                if (!file.endsWith("ElectionTimeouts.java")) {
                     assertThat(Files.readString(file).contains("ExponentialBackoff"))
                             .as("%s uses Kafka's backoff", file)
                             .isFalse();
