@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.within;
 import io.highwater.itests.rig.Background;
 import io.highwater.itests.rig.Clients;
 import io.highwater.itests.rig.Scrape;
+import io.highwater.testkit.BrokerTime;
 import io.highwater.testkit.HeldRequests;
 import io.highwater.testkit.HighwaterCluster;
 import io.highwater.testkit.HighwaterTestCluster;
@@ -222,8 +223,9 @@ class MetricsIT {
     @Tag("portable")
     @HighwaterCluster(
             brokers = 2,
-            config = {"highwater.http.port=0", "replica.lag.time.max.ms=1000"})
+            config = {"highwater.http.port=0", "replica.lag.time.max.ms=120000"})
     void aFollowerThatLeavesAndJoinsIsOneShrinkAndOneExpand() {
+        BrokerTime leader = BrokerTime.of(cluster.broker(1));
         String topic = "cycled";
         cluster.createTopic(topic, List.of(List.of(1, 2)), Map.of());
         cluster.await(topic, 0, inSyncReplicasAtLeader(1, 2).and(fullyReplicated()));
@@ -234,6 +236,7 @@ class MetricsIT {
             fetches.await(1);
             Clients.writeNumbered(
                     cluster.bootstrapServers(), topic, 0, 5, Map.of("acks", "1", "enable.idempotence", "false"));
+            leader.skip(180_000);
             cluster.await(topic, 0, inSyncReplicasAtLeader(1));
         }
         cluster.await(topic, 0, inSyncReplicasAtLeader(1, 2));

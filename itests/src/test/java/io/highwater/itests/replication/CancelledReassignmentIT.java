@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.highwater.itests.rig.Clients;
 import io.highwater.itests.rig.MixedCluster;
+import io.highwater.testkit.BrokerTime;
 import io.highwater.testkit.HeldRequests;
 import io.highwater.testkit.HighwaterTestCluster;
 import io.highwater.testkit.PartitionCondition;
@@ -33,8 +34,9 @@ class CancelledReassignmentIT {
                 .brokers(4)
                 .config("auto.leader.rebalance.enable", "false")
                 .config("log.segment.delete.delay.ms", "100")
-                .config("replica.lag.time.max.ms", "3000")
+                .config("replica.lag.time.max.ms", "120000")
                 .start()) {
+            BrokerTime leader = BrokerTime.of(cluster.broker(1));
             cluster.createTopic(TOPIC, List.of(List.of(1, 3)), Map.of("min.insync.replicas", "2"));
             List<String> written =
                     new ArrayList<>(Clients.writeNumbered(cluster.bootstrapServers(), TOPIC, 0, 10, Map.of()));
@@ -42,6 +44,7 @@ class CancelledReassignmentIT {
                     HeldRequests from4 = hold(cluster, 4)) {
                 from3.await(1);
                 written.addAll(Clients.writeNumbered(cluster.bootstrapServers(), TOPIC, 10, 11, Map.of("acks", "1")));
+                leader.skip(180_000);
                 cluster.await(TOPIC, 0, inSyncReplicas(1));
                 alter(cluster, 1, 2, 4);
                 from4.await(1);

@@ -12,6 +12,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.highwater.itests.rig.Clients;
 import io.highwater.itests.rig.RawRequests;
+import io.highwater.testkit.BrokerTime;
 import io.highwater.testkit.HeldRequests;
 import io.highwater.testkit.HighwaterCluster;
 import io.highwater.testkit.HighwaterTestCluster;
@@ -98,9 +99,10 @@ class StoriesIT {
     @Test
     @HighwaterCluster(
             brokers = 3,
-            config = {"auto.leader.rebalance.enable=false", "replica.lag.time.max.ms=8000"})
+            config = {"auto.leader.rebalance.enable=false", "replica.lag.time.max.ms=120000"})
     @Tag("long")
     void theSlowFollower() throws Exception {
+        BrokerTime leader = BrokerTime.of(cluster.broker(1));
         createTopic(1);
         PartitionState before;
         StateChecker watch = new StateChecker(first);
@@ -125,6 +127,10 @@ class StoriesIT {
                     .as("the end for consumers")
                     .containsExactly(5_000L);
 
+            await("the leader to know that broker 2 has caught up")
+                    .until(() -> cluster.state(topic, 0).replica(1).asLeader().followers().stream()
+                            .anyMatch(follower -> follower.logEndOffset() == 5_300));
+            leader.skip(180_000);
             proposals.close();
             PartitionState without = cluster.await(
                     topic, 0, watch.over(inSyncReplicasAtLeader(1, 2).and(highWatermark(5_300))));
