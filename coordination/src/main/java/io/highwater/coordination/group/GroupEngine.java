@@ -1,5 +1,6 @@
 package io.highwater.coordination.group;
 
+import org.apache.kafka.coordinator.group.GroupCoordinatorRecordSerde;
 import io.highwater.coordination.pattern.PatternThreads;
 import io.highwater.coordination.runtime.CoordinatorTime;
 import io.highwater.coordination.runtime.SleepingEvents;
@@ -42,7 +43,7 @@ record GroupEngine(int nodeId, GroupShardBuilder.Shared shared, Timer timer, Coo
                 .withCoordinatorShardBuilderSupplier(() -> new GroupShardBuilder(shared))
                 .withLoader(loader)
                 .withPartitionWriter(writer)
-                .withSerializer(new GroupSerializer())
+                .withSerializer(new GroupCoordinatorRecordSerde())
                 .withCompression(
                         Compression.of(config.offsetTopicCompressionType()).build())
                 .withAppendLingerMs(config.appendLingerMs())
