@@ -1,12 +1,10 @@
 package io.highwater.broker.inspection;
 
-import com.fasterxml.jackson.annotation.JsonProperty;
 import io.highwater.broker.inspection.journal.KnownCauses;
 import io.highwater.broker.inspection.journal.LostDeadLetters;
 import io.highwater.broker.inspection.journal.PartitionReaders;
 import io.highwater.broker.inspection.journal.RefusalReport;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,12 +33,6 @@ public record NodeFacts(
         public RefusedClients(List<RefusalReport> recent, List<KnownCauses.Cause> causes) {
             this(recent, causes, List.of());
         }
-    }
-
-    /** Only for nodes of 0.9, which fail on an answer that has neither conditions nor this member. */
-    @JsonProperty(access = JsonProperty.Access.READ_ONLY)
-    public Map<String, List<String>> refusals() {
-        return Map.of("stateTopics", List.of(), "connections", List.of());
     }
 
     /**

@@ -6,7 +6,6 @@ import io.highwater.broker.boot.StartChecks;
 import io.highwater.broker.cli.doctor.BackupStoreCheck;
 import io.highwater.broker.cli.doctor.RunningNode;
 import io.highwater.broker.cli.doctor.TieredStoreCheck;
-import io.highwater.broker.cli.doctor.UpgradeNotes;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.controlplane.format.InitialVoters;
 import io.highwater.scheduling.Clock;
@@ -38,7 +37,6 @@ final class NodeDoctor {
         List<String> findings = report.problems();
         config.warnings().forEach(warning -> out.println("warning: " + warning));
         SecurityWarnings.of(config, Clock.SYSTEM.now()).forEach(warning -> out.println("warning: " + warning));
-        UpgradeNotes.of(config).forEach(note -> out.println("note: before an upgrade from 0.9: " + note));
         RootWarning.of(file, config.logDirs()).ifPresent(out::println);
         if (opensJmxWithoutLogin(System.getenv())) {
             out.println("warning: JMX_PORT or KAFKA_JMX_PORT opens JMX on all interfaces without a login: unset it, or"

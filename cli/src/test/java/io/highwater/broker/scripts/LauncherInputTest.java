@@ -56,17 +56,15 @@ class LauncherInputTest {
     }
 
     /** The jar has only the name of the class that shows a build to know these commands. */
-    @ParameterizedTest
-    @CsvSource({"BackgroundNodes.class, 0, HighwaterMain", "Older.class, 1, the build failed"})
-    void nodesStopWithTheLastBuildWhileTheSourcesDoNotCompile(String jar, int exitCode, String printed)
-            throws Exception {
+    @Test
+    void nodesStopWithTheLastBuildWhileTheSourcesDoNotCompile() throws Exception {
         Installation clone = Installation.in(directory);
         Files.delete(directory.resolve("built"));
-        Script.executable(directory.resolve("console/target/dist/lib/cli-0.10.0.jar"), jar);
+        Script.executable(directory.resolve("console/target/dist/lib/cli-0.10.0.jar"), "");
 
         Script down = clone.echo(List.of("HIGHWATER_MVN=false"), "bin/highwater", "cluster", "down");
 
-        assertThat(down.endsWith(exitCode)).contains(printed);
+        assertThat(down.endsWith(0)).contains("HighwaterMain");
     }
 
     @ParameterizedTest

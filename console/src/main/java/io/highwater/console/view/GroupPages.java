@@ -75,7 +75,7 @@ final class GroupPages {
         return coordinator
                 .apply(InspectionRequest.coordinatedGroups(after, names))
                 .thenComposeAsync(
-                        answer -> answer != null && add(answer.groups(), after)
+                        answer -> answer != null && add(answer.groups())
                                 ? read()
                                 : CompletableFuture.completedFuture(
                                         new Read(groups, answer != null && Gaps.isReady(answer), isCut)),
@@ -83,11 +83,7 @@ final class GroupPages {
     }
 
     /** Returns whether to ask for the next page. */
-    private boolean add(List<CoordinatedGroup> page, @Nullable String after) {
-        if (after != null && !page.isEmpty() && page.get(0).id().compareTo(after) <= 0) {
-            isCut = true; // a broker of 0.9 has only its first page
-            return false;
-        }
+    private boolean add(List<CoordinatedGroup> page) {
         int offsets = 0;
         int taken = 0;
         for (CoordinatedGroup group : page) {

@@ -84,23 +84,20 @@ class GroupMergeTest {
     void aCoordinatorIsReadWholeInLimitedAnswers(int count, int offsets) {
         List<CoordinatedGroup> all = groups(count, offsets);
 
-        assertThat(read(all, true)).isEqualTo(new GroupPages.Read(all, true, false));
+        assertThat(read(all)).isEqualTo(new GroupPages.Read(all, true, false));
     }
 
     @Test
     void whatCannotBeReadWholeIsCut() {
-        assertThat(read(groups(1, 20_001), true).isCut()).isTrue();
-        assertThat(read(groups(200, 1_000), true).isCut()).isTrue();
-        assertThat(read(groups(501, 1), false))
-                .as("of a broker of 0.9")
-                .isEqualTo(new GroupPages.Read(groups(500, 1), true, true));
+        assertThat(read(groups(1, 20_001)).isCut()).isTrue();
+        assertThat(read(groups(200, 1_000)).isCut()).isTrue();
     }
 
     @Test
     void aSlowCoordinatorIsCut() {
         AtomicLong nanos = new AtomicLong();
 
-        assertThat(read(groups(2_000, 1), true, () -> nanos.addAndGet(6_000_000_000L)))
+        assertThat(read(groups(2_000, 1), () -> nanos.addAndGet(6_000_000_000L)))
                 .isEqualTo(new GroupPages.Read(groups(1_000, 1), true, true));
     }
 
@@ -114,13 +111,13 @@ class GroupMergeTest {
     }
 
     /** From a coordinator with the limits of {@link CoordinatedGroups}. */
-    private static GroupPages.Read read(List<CoordinatedGroup> all, boolean knowsPages) {
-        return read(all, knowsPages, () -> 0);
+    private static GroupPages.Read read(List<CoordinatedGroup> all) {
+        return read(all, () -> 0);
     }
 
-    private static GroupPages.Read read(List<CoordinatedGroup> all, boolean knowsPages, LongSupplier clockNanos) {
+    private static GroupPages.Read read(List<CoordinatedGroup> all, LongSupplier clockNanos) {
         Function<InspectionRequest, CompletionStage<@Nullable InspectionResponse>> coordinator = request -> {
-            String after = knowsPages ? Objects.requireNonNullElse(request.groupsAfter(), "") : "";
+            String after = Objects.requireNonNullElse(request.groupsAfter(), "");
             List<CoordinatedGroup> page = new ArrayList<>();
             int room = CoordinatedGroups.MOST_OFFSETS;
             for (CoordinatedGroup each : all) {

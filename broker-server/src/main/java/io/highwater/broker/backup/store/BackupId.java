@@ -26,10 +26,7 @@ public record BackupId(long epochSecond, String tag) implements Comparable<Backu
     /** How many tags a cluster id has, and so how many of its histories a store can hold. */
     static final int MAX_TAGS = 1_000;
 
-    /**
-     * The tags of a cluster id, in the order in which new histories take them. Release 0.5 knows only the first, so a
-     * new history gets its own only if all brokers have 0.6 or later.
-     */
+    /** The tags of a cluster id, in the order in which new histories take them. */
     public static Stream<String> tagsOf(String clusterId) {
         return IntStream.range(0, MAX_TAGS)
                 .mapToObj(number -> hash(number == 0 ? clusterId : clusterId + "#" + number));

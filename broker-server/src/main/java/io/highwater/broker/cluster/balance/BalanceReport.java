@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param balance {@code asked} while a request to balance stands, {@code done} after it was fulfilled, a sentence if it could
  *     not be, or else null
- * @param factors the replication factors that topics have yet to reach; null from a release before 0.10
- * @param minimums the lowered {@code min.insync.replicas}, by topic; null from a release before 0.10
+ * @param factors the replication factors that topics have yet to reach
+ * @param minimums the lowered {@code min.insync.replicas}, by topic
  * @param automatic whether replicas move unasked
  * @param activeController whether there is one. Without it nothing moves, and the rest may be out of date
  * @param brokers the ids of those that are registered or have a replica
@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 public record BalanceReport(
         List<Draining> drains,
         @Nullable String balance,
-        @Nullable Map<String, Integer> factors,
-        @Nullable Map<String, LoweredMinimum> minimums,
+        Map<String, Integer> factors,
+        Map<String, LoweredMinimum> minimums,
         boolean automatic,
         boolean activeController,
         List<Integer> brokers,

@@ -25,13 +25,12 @@ import org.junit.jupiter.api.Test;
 
 class JsonTest {
     @Test
-    void factsHaveTheMemberThatTheLastReleaseNeeds() {
+    void factsAreReadWithAMemberThatOnlyTheLastReleaseWrites() {
         var health = new NodeHealth("WELL", false, true, List.of(), List.of(), List.of());
         var facts = new NodeFacts(List.of(), 0, List.of(), List.of(), false, List.of(), health, null, List.of());
 
-        String text = Json.write(facts);
+        String text = Json.write(facts).replaceFirst("\\{", "{\"refusals\":{\"stateTopics\":[],\"connections\":[]},");
 
-        assertThat(text).contains("\"refusals\":{", "\"stateTopics\":[]", "\"connections\":[]");
         assertThat(Json.read(text, NodeFacts.class)).isEqualTo(facts);
     }
 

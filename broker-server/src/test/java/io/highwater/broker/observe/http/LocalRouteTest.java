@@ -46,17 +46,6 @@ class LocalRouteTest {
         }
     }
 
-    /** A node of 0.9 sends each command of step mode here first, and goes on only after an answer. */
-    @Test
-    void theQuestionsOfTheLastReleaseAreAnswered() throws IOException {
-        assertThat(ask("{\"version\":2,\"step\":{\"verb\":\"hold\",\"follower\":3}}"))
-                .startsWith("200 {\"version\":2,\"brokerId\":2,\"clusterId\":\"one\",\"replicas\":[]")
-                .doesNotContain("step");
-        assertThat(ask("{\"version\":2,\"replicas\":[{\"topic\":\"a\",\"partition\":1,\"partitions\":[1]}]}"))
-                .startsWith("200")
-                .contains("BROKER_NOT_AVAILABLE");
-    }
-
     @Test
     void aVersionThatIsNotServedIsNamed() throws IOException {
         assertThat(ask("{\"version\":1}")).startsWith("400").contains("from 2 on, not 1");

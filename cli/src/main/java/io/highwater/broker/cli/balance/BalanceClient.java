@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * answers never go back in time. For one thread.
  */
 public final class BalanceClient implements AutoCloseable {
-    static final String UNKNOWN = "No broker of this cluster knows this command: it needs Highwater 0.4 or later.";
+    static final String UNKNOWN = "No broker of this cluster knows this command: it needs brokers that run Highwater.";
 
     private final ClusterConnection connection;
     private final int preferredId;

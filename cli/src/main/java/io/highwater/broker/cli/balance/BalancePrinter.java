@@ -99,7 +99,7 @@ final class BalancePrinter {
         if (StoredMoves.ASKED.equals(report.balance())) {
             say("A request to balance stands.");
         }
-        if (report.factors() != null && !report.factors().isEmpty()) {
+        if (!report.factors().isEmpty()) {
             say("The replication factor of " + Phrases.list(report.factors().keySet()) + " is being changed.");
         }
         say("The automatic mode is "

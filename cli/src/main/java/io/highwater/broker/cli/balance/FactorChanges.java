@@ -88,9 +88,8 @@ public final class FactorChanges implements AutoCloseable {
     public boolean await(Set<String> topics, PrintStream progress) throws InterruptedException {
         return new BalanceSession(client, progress, false)
                         .follow(
-                                report -> report.factors() != null
-                                                && Collections.disjoint(
-                                                        topics, report.factors().keySet())
+                                report -> Collections.disjoint(
+                                                topics, report.factors().keySet())
                                         ? 0
                                         : null,
                                 "a file with the old replication factor")

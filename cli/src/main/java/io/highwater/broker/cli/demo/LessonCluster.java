@@ -53,7 +53,7 @@ public final class LessonCluster {
 
     public static void down(ClusterFolder folder, PrintStream err) throws IOException, InterruptedException {
         new BackgroundNodes(folder).killAll();
-        folder.deleteWith("topic.log"); // release 0.8 writes it
+        folder.delete();
         try {
             Files.delete(folder.path());
         } catch (DirectoryNotEmptyException e) {

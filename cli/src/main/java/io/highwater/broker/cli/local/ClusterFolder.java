@@ -116,12 +116,18 @@ public record ClusterFolder(Path path, int nodes, int basePort, String clusterId
         return path.resolve("security");
     }
 
-    /** Deletes the cluster and one more file. The user's files stay. */
+    /** Deletes the cluster, and one more file. */
     public void deleteWith(String file) throws IOException {
+        FileTree.delete(path.resolve(file));
+        delete();
+    }
+
+    /** Deletes the cluster. The user's files stay. */
+    public void delete() throws IOException {
         for (int id : ids()) {
             FileTree.delete(node(id));
         }
-        for (String name : List.of(file, "new", "cluster")) {
+        for (String name : List.of("new", "cluster")) {
             FileTree.delete(path.resolve(name));
         }
     }
