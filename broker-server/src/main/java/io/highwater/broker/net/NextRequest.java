@@ -168,20 +168,22 @@ final class NextRequest {
     }
 
     private void onOutcome(Undecoded request, Outcome outcome) {
-        if (state == NotWaiting.CLOSED || outcome == Unfinished.CLIENT_HAS_LEFT) {
-            request.drop();
-        } else if (outcome instanceof Decoded decoded) {
-            onDecoded(decoded, request.arrivalNanos());
-        } else if (outcome instanceof Invalid invalid) {
-            request.drop();
-            connection.refuse(invalid.cause());
-        } else if (outcome == Unfinished.NEEDS_WORKER) {
-            request.cost().leaveLoop();
-            attempt(request);
-        } else {
-            Waiting wait = new ForRoom(request, pauseOf(request));
-            beginWait(wait);
-            request.cost().awaitRoom(() -> connection.onLoop(() -> endWait(wait, () -> attempt(request))));
+        switch (state == NotWaiting.CLOSED ? Unfinished.CLIENT_HAS_LEFT : outcome) {
+            case Unfinished.CLIENT_HAS_LEFT -> request.drop();
+            case Decoded decoded -> onDecoded(decoded, request.arrivalNanos());
+            case Invalid(var cause) -> {
+                request.drop();
+                connection.refuse(cause);
+            }
+            case Unfinished.NEEDS_WORKER -> {
+                request.cost().leaveLoop();
+                attempt(request);
+            }
+            case Unfinished.NEEDS_ROOM -> {
+                Waiting wait = new ForRoom(request, pauseOf(request));
+                beginWait(wait);
+                request.cost().awaitRoom(() -> connection.onLoop(() -> endWait(wait, () -> attempt(request))));
+            }
         }
     }
 

@@ -339,26 +339,26 @@ public final class FollowerSide {
 
     private Future<FetcherAction> conclude(Response response, Handled handled) {
         FetchPosition asked = response.asked;
-        if (handled instanceof Handled.Appended appended) {
-            return goOn(response, appended);
-        }
-        if (handled instanceof Handled.Decided decided) {
-            return carryOut(decided.step, asked, cause(response.answer), response.decision(facts));
-        }
-        if (handled instanceof Handled.Refused refused) {
-            Future<FetcherAction> next = refused(asked, refused.result);
-            // The first batches of the response may have been stored, and the next fetch reports them.
-            return shared.mustSync() ? sync().compose(synced -> next) : next;
-        }
-        if (handled instanceof Handled.AwayTooLong) {
-            caughtUpInEpoch = -1;
-            listener.onAwayTooLong(asked.fetchOffset());
-            return BACK_OFF;
-        }
-        if (handled instanceof Handled.Failed failed) {
-            tasks.directory().failed(shared, failed.bug);
-        }
-        return IGNORED; // also if new settings ask for yet another worker: the records are fetched again
+        return switch (handled) {
+            case Handled.Appended appended -> goOn(response, appended);
+            case Handled.Decided(var step) -> carryOut(step, asked, cause(response.answer), response.decision(facts));
+            case Handled.Refused(var result) -> {
+                Future<FetcherAction> next = refused(asked, result);
+                // The first batches of the response may have been stored, and the next fetch reports them.
+                yield shared.mustSync() ? sync().compose(synced -> next) : next;
+            }
+            case Handled.AwayTooLong _ -> {
+                caughtUpInEpoch = -1;
+                listener.onAwayTooLong(asked.fetchOffset());
+                yield BACK_OFF;
+            }
+            case Handled.Failed(var bug) -> {
+                tasks.directory().failed(shared, bug);
+                yield IGNORED;
+            }
+            // New settings ask for yet another worker. The records are fetched again.
+            case Handled.NeedsWorker _ -> IGNORED;
+        };
     }
 
     private Future<FetcherAction> goOn(Response response, Handled.Appended appended) {

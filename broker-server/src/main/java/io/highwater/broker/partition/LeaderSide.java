@@ -297,21 +297,21 @@ public final class LeaderSide {
     }
 
     private Future<AppendOutcome> conclude(Write write, Attempt attempt) {
-        if (attempt instanceof Attempt.Written written) {
-            return answer(write, written);
-        }
-        if (attempt instanceof Attempt.Refused refused) {
-            countFailure(refused.outcome.error());
-            return Future.succeededFuture(refused.outcome);
-        }
-        if (attempt instanceof Attempt.LogIsLent) {
-            return conclude(write, Attempt.refused(state.errorWithoutLog()));
-        }
-        if (attempt instanceof Attempt.Failed failed) {
-            tasks.directory().failed(shared, failed.cause);
-            return Future.succeededFuture(failed.outcome);
-        }
-        throw new IllegalStateException(shared.topicPartition() + " is not ready for a write that it was prepared for");
+        return switch (attempt) {
+            case Attempt.Written written -> answer(write, written);
+            case Attempt.Refused(var outcome) -> {
+                countFailure(outcome.error());
+                yield Future.succeededFuture(outcome);
+            }
+            case Attempt.LogIsLent _ -> conclude(write, Attempt.refused(state.errorWithoutLog()));
+            case Attempt.Failed(var outcome, var cause) -> {
+                tasks.directory().failed(shared, cause);
+                yield Future.succeededFuture(outcome);
+            }
+            case Attempt.NeedsWorker _ ->
+                throw new IllegalStateException(
+                        shared.topicPartition() + " is not ready for a write that it was prepared for");
+        };
     }
 
     private Future<AppendOutcome> answer(Write write, Attempt.Written written) {
