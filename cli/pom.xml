@@ -81,8 +81,8 @@
             <configuration>
               <skip>false</skip>
               <includes>
-                <include>io/highwater/broker/cli/PortVisitor.class</include>
-                <include>io/highwater/broker/cli/image/TestContainer.class</include>
+                <include>io/highwater/cli/PortVisitor.class</include>
+                <include>io/highwater/cli/image/TestContainer.class</include>
               </includes>
             </configuration>
           </execution>

@@ -79,7 +79,7 @@ services:
       - >-
         exec java -Xmx96m -XX:+UseSerialGC -XX:+ExitOnOutOfMemoryError -XX:TieredStopAtLevel=1
         -cp '/opt/highwater/lib/*:/opt/highwater/console/target/dist/lib/*'
-        io.highwater.broker.cli.demo.DemoTraffic broker-1:9092,broker-2:9092,broker-3:9092 aGlnaHdhdGVyLWNvbXBvcw
+        io.highwater.cli.demo.DemoTraffic broker-1:9092,broker-2:9092,broker-3:9092 aGlnaHdhdGVyLWNvbXBvcw
   prometheus:
     image: prom/prometheus:v2.53.2
     ports: ["127.0.0.1:9090:9090"]

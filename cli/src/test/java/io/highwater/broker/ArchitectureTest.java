@@ -20,12 +20,12 @@ import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.highwater.broker.boot.HighwaterMain;
-import io.highwater.broker.cli.Commands;
-import io.highwater.broker.cli.logging.Logging;
 import io.highwater.broker.partition.LogMaintenance;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.peer.PeerRequest;
 import io.highwater.broker.security.SaslLogins;
+import io.highwater.cli.Commands;
+import io.highwater.cli.logging.Logging;
 import io.highwater.controlplane.SteadyTime;
 import io.highwater.coordination.runtime.CoordinatorTime;
 import io.highwater.scheduling.Clock;
@@ -97,7 +97,7 @@ class ArchitectureTest {
     private static final List<String> ON_THE_MACHINES_CLOCK = List.of(
             // The hosts of nodes, and programs that run without one.
             "broker.boot.NodeHost",
-            "broker.cli",
+            "cli",
             "tiering.rebuild",
             // A node that has broken down must stop, whatever its clock does.
             "broker.boot.StopRequest",
@@ -326,7 +326,7 @@ class ArchitectureTest {
     void onlyTheNetworkPackagesKnowNetty() {
         check(noClasses()
                 .that()
-                .resideInAPackage(ROOT + "broker..")
+                .resideInAnyPackage(ROOT + "broker..", ROOT + "cli..")
                 .and()
                 .resideOutsideOfPackages(
                         ROOT + "broker.net..",
@@ -387,7 +387,7 @@ class ArchitectureTest {
     @Test
     void theCommandsAreInTheirOwnModuleAndNothingElseIs() {
         for (JavaClass type : classes) {
-            boolean isCommand = layerOf(type).startsWith("broker.cli") || type.isEquivalentTo(HighwaterMain.class);
+            boolean isCommand = layerOf(type).startsWith("cli") || type.isEquivalentTo(HighwaterMain.class);
             String source = type.getSource().orElseThrow().getUri().toString();
             assertThat(source.contains("/cli/target/")).as(source).isEqualTo(isCommand);
         }
@@ -570,7 +570,7 @@ class ArchitectureTest {
                 .that()
                 .resideInAnyPackage(ROOT + "broker..", ROOT + "console..")
                 .and()
-                .resideOutsideOfPackages(ROOT + "broker.replicas.fetcher", ROOT + "broker.cli..")
+                .resideOutsideOfPackage(ROOT + "broker.replicas.fetcher")
                 .and()
                 .doNotBelongToAnyOf(PeerRequest.class)
                 .should()
@@ -636,7 +636,7 @@ class ArchitectureTest {
 
     /** What the control plane builds on Kafka's server modules must not get out. */
     private static boolean isFacade(String from, String used) {
-        return from.startsWith("broker.")
+        return from.matches("(broker|cli)\\b.*")
                 && Set.of("controlplane.boot", "controlplane.format").contains(used);
     }
 }

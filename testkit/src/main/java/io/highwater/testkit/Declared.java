@@ -1,6 +1,6 @@
 package io.highwater.testkit;
 
-import io.highwater.broker.cli.apply.ClusterFile;
+import io.highwater.cli.apply.ClusterFile;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

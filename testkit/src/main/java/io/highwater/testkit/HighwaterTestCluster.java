@@ -1,8 +1,8 @@
 package io.highwater.testkit;
 
 import io.highwater.broker.boot.Preparation;
-import io.highwater.broker.cli.apply.ClusterFile;
-import io.highwater.broker.cli.prepare.FilePreparation;
+import io.highwater.cli.apply.ClusterFile;
+import io.highwater.cli.prepare.FilePreparation;
 import io.highwater.storage.system.OperatingSystem;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;

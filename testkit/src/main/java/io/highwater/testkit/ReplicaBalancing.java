@@ -1,8 +1,8 @@
 package io.highwater.testkit;
 
-import io.highwater.broker.cli.balance.BalanceClient;
-import io.highwater.broker.cli.balance.BalanceSession;
 import io.highwater.broker.cluster.balance.plan.BalanceRequests.Drain;
+import io.highwater.cli.balance.BalanceClient;
+import io.highwater.cli.balance.BalanceSession;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;

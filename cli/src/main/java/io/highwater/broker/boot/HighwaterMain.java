@@ -1,7 +1,7 @@
 package io.highwater.broker.boot;
 
-import io.highwater.broker.cli.Commands;
-import io.highwater.broker.cli.logging.Logging;
+import io.highwater.cli.Commands;
+import io.highwater.cli.logging.Logging;
 
 /** The main class. Scripts and service units have its name, so it is in the package of the node. */
 public final class HighwaterMain {

@@ -28,7 +28,7 @@ class DemoScriptTest {
         [[ $* != *-Dhighwater.terminals=* ]] || exec "$REAL_JAVA" "$@"
         [[ $* != *"$FAILS"* ]] || exit 1
         echo $$ >> "$JAVA_HOME/pids"
-        exec "$REAL_JAVA" -XX:TieredStopAtLevel=1 io.highwater.broker.cli.local.StandInNode "$@"
+        exec "$REAL_JAVA" -XX:TieredStopAtLevel=1 io.highwater.cli.local.StandInNode "$@"
         """;
 
     /** Below the ports that the test kit and the integration tests choose. */

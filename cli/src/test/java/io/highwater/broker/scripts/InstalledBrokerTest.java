@@ -3,12 +3,12 @@ package io.highwater.broker.scripts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.highwater.broker.cli.client.BrokerConnections;
-import io.highwater.broker.cli.client.ClusterConnection;
 import io.highwater.broker.peer.HttpTicketField;
 import io.highwater.broker.security.HttpTickets;
 import io.highwater.broker.security.TestCertificate;
 import io.highwater.broker.security.TestCertificates;
+import io.highwater.cli.client.BrokerConnections;
+import io.highwater.cli.client.ClusterConnection;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;

@@ -2,7 +2,7 @@ package io.highwater.itests.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.highwater.broker.cli.CommandRun;
+import io.highwater.cli.CommandRun;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;

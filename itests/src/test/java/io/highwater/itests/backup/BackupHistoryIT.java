@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.highwater.broker.boot.Broker;
-import io.highwater.broker.cli.CommandRun;
 import io.highwater.broker.config.BrokerConfig;
+import io.highwater.cli.CommandRun;
 import io.highwater.itests.rig.Clients;
 import io.highwater.storage.dir.FileTree;
 import io.highwater.testkit.HighwaterTestCluster;

@@ -3,7 +3,7 @@ package io.highwater.itests.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.broker.boot.HighwaterMain;
-import io.highwater.broker.cli.CommandRun;
+import io.highwater.cli.CommandRun;
 import io.highwater.itests.backup.MemoryBucket.Reaction;
 import io.highwater.itests.backup.MemoryBucket.Request;
 import io.highwater.itests.rig.Background;

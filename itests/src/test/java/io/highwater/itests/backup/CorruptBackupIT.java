@@ -5,7 +5,7 @@ import static io.highwater.itests.backup.BackupCommands.resultOf;
 import static io.highwater.itests.backup.BackupCommands.tryBackup;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.highwater.broker.cli.CommandRun;
+import io.highwater.cli.CommandRun;
 import io.highwater.itests.rig.Clients;
 import io.highwater.testkit.HighwaterTestCluster;
 import java.io.IOException;

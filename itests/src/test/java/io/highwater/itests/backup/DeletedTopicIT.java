@@ -11,8 +11,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.highwater.broker.backup.store.TopicRestoreMark;
 import io.highwater.broker.boot.Broker;
-import io.highwater.broker.cli.CommandRun;
 import io.highwater.broker.config.BrokerConfig;
+import io.highwater.cli.CommandRun;
 import io.highwater.harness.OwnThread;
 import io.highwater.itests.rig.Clients;
 import io.highwater.itests.rig.ProcessCluster;
@@ -544,7 +544,7 @@ class DeletedTopicIT {
     private static void killBeforeWrite(List<String> words, int number) throws Exception {
         Path output = root.resolve("killed.log");
         try (SteppedCommand command = new SteppedCommand(
-                words, Map.of("io.highwater.broker.cli.restore.TargetPartition", Set.of("write")), output)) {
+                words, Map.of("io.highwater.cli.restore.TargetPartition", Set.of("write")), output)) {
             for (int i = 0; i < number; i++) {
                 assertThat(command.step()).as("%s", Files.readString(output)).isTrue();
             }

@@ -7,7 +7,7 @@ import static org.apache.kafka.common.IsolationLevel.READ_UNCOMMITTED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.highwater.broker.cli.CommandRun;
+import io.highwater.cli.CommandRun;
 import io.highwater.controlplane.format.RestoredNode;
 import io.highwater.itests.rig.Clients;
 import io.highwater.itests.rig.NodeProcess;

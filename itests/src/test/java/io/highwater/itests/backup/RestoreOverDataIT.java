@@ -3,7 +3,7 @@ package io.highwater.itests.backup;
 import static io.highwater.itests.backup.BackupCommands.errorOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.highwater.broker.cli.CommandRun;
+import io.highwater.cli.CommandRun;
 import io.highwater.itests.rig.Clients;
 import io.highwater.storage.dir.FileTree;
 import io.highwater.testkit.HighwaterTestCluster;

@@ -4,8 +4,8 @@ import static java.util.stream.Collectors.joining;
 
 import io.highwater.broker.boot.Broker;
 import io.highwater.broker.boot.StopRequest;
-import io.highwater.broker.cli.CommandRun;
 import io.highwater.broker.config.BrokerConfig;
+import io.highwater.cli.CommandRun;
 import io.highwater.itests.rig.Background;
 import io.highwater.itests.rig.NodeProcess;
 import io.highwater.itests.rig.ProcessCluster;

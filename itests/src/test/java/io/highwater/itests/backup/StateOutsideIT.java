@@ -3,7 +3,7 @@ package io.highwater.itests.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.highwater.broker.cli.CommandRun;
+import io.highwater.cli.CommandRun;
 import io.highwater.itests.rig.Clients;
 import io.highwater.storage.dir.FileTree;
 import io.highwater.testkit.HighwaterTestCluster;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.highwater.broker.cli.CommandRun;
+import io.highwater.cli.CommandRun;
 import io.highwater.itests.console.Http;
 import io.highwater.itests.rig.Clients;
 import io.highwater.itests.rig.Scrape;

@@ -4,7 +4,7 @@ import static io.highwater.testkit.PartitionCondition.fullyReplicated;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.highwater.broker.cli.CommandRun;
+import io.highwater.cli.CommandRun;
 import io.highwater.itests.rig.Clients;
 import io.highwater.testkit.Fault;
 import io.highwater.testkit.HighwaterTestCluster;

@@ -3,7 +3,7 @@ package io.highwater.itests.controllers;
 import static io.highwater.itests.rig.InJvmQuorum.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.highwater.broker.cli.CommandRun;
+import io.highwater.cli.CommandRun;
 import io.highwater.controlplane.format.InitialVoters;
 import io.highwater.itests.rig.Clients;
 import io.highwater.itests.rig.InJvmQuorum;

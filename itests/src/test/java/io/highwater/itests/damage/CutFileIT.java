@@ -3,10 +3,10 @@ package io.highwater.itests.damage;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.highwater.broker.cli.client.ClusterConnection;
-import io.highwater.broker.cli.verify.ClusterVerifier;
-import io.highwater.broker.cli.verify.VerifyFinding;
-import io.highwater.broker.cli.verify.VerifyProgress;
+import io.highwater.cli.client.ClusterConnection;
+import io.highwater.cli.verify.ClusterVerifier;
+import io.highwater.cli.verify.VerifyFinding;
+import io.highwater.cli.verify.VerifyProgress;
 import io.highwater.itests.rig.Clients;
 import io.highwater.itests.rig.MixedCluster;
 import io.highwater.itests.rig.RawRequests;

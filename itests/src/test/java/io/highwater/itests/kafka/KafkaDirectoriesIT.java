@@ -8,8 +8,8 @@ import static io.highwater.itests.kafka.KafkaHistory.TABLE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.highwater.broker.cli.verify.DirectoryVerifier;
-import io.highwater.broker.cli.verify.VerifyProgress;
+import io.highwater.cli.verify.DirectoryVerifier;
+import io.highwater.cli.verify.VerifyProgress;
 import io.highwater.itests.rig.KafkaReference;
 import io.highwater.storage.damage.Damage;
 import io.highwater.storage.damage.DamageWatcher;

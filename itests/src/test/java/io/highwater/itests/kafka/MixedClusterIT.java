@@ -5,7 +5,7 @@ import static io.highwater.itests.rig.Program.HIGHWATER;
 import static io.highwater.itests.rig.Program.KAFKA;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.highwater.broker.cli.CommandRun;
+import io.highwater.cli.CommandRun;
 import io.highwater.itests.groups.Member;
 import io.highwater.itests.rig.Background;
 import io.highwater.itests.rig.Clients;

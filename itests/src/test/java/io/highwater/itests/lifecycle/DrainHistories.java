@@ -2,10 +2,10 @@ package io.highwater.itests.lifecycle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.highwater.broker.cli.balance.BalanceClient;
-import io.highwater.broker.cli.balance.BalanceSession;
 import io.highwater.broker.cluster.balance.BalanceReport;
 import io.highwater.broker.cluster.balance.plan.BalanceRequests.Drain;
+import io.highwater.cli.balance.BalanceClient;
+import io.highwater.cli.balance.BalanceSession;
 import io.highwater.itests.lifecycle.BrokerSteps.Kill;
 import io.highwater.itests.lifecycle.BrokerSteps.PauseDuring;
 import io.highwater.itests.lifecycle.BrokerSteps.Restart;

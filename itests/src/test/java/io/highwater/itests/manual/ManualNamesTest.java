@@ -2,8 +2,8 @@ package io.highwater.itests.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.highwater.broker.cli.CommandRun;
 import io.highwater.broker.config.SettingTable;
+import io.highwater.cli.CommandRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,8 +2,8 @@ package io.highwater.itests.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.highwater.broker.cli.demo.DemoCluster;
-import io.highwater.broker.cli.demo.DemoTraffic;
+import io.highwater.cli.demo.DemoCluster;
+import io.highwater.cli.demo.DemoTraffic;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;

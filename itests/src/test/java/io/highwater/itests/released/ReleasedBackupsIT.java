@@ -3,7 +3,7 @@ package io.highwater.itests.released;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.broker.backup.store.Suspension;
-import io.highwater.broker.cli.CommandRun;
+import io.highwater.cli.CommandRun;
 import io.highwater.controlplane.format.RestoredCluster;
 import io.highwater.itests.backup.BackupCommands;
 import io.highwater.itests.rig.Clients;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
-import io.highwater.broker.cli.CommandRun;
+import io.highwater.cli.CommandRun;
 import io.highwater.itests.rig.Clients;
 import io.highwater.itests.rig.RawRequests;
 import io.highwater.testkit.HighwaterTestCluster;

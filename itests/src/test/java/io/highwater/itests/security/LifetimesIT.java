@@ -6,8 +6,8 @@ import static java.time.temporal.ChronoUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.highwater.broker.cli.CommandRun;
 import io.highwater.broker.security.TestCertificates;
+import io.highwater.cli.CommandRun;
 import io.highwater.itests.rig.Clients;
 import io.highwater.itests.rig.NodeProcess;
 import java.io.IOException;

@@ -3,10 +3,10 @@ package io.highwater.itests.security;
 import static io.highwater.itests.security.SecuredCluster.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.highwater.broker.cli.CommandRun;
 import io.highwater.broker.security.HttpLogins;
 import io.highwater.broker.security.TestCertificate;
 import io.highwater.broker.security.TestCertificates;
+import io.highwater.cli.CommandRun;
 import io.highwater.itests.rig.NodeProcess;
 import io.highwater.itests.rig.ProcessCluster;
 import io.highwater.itests.rig.Program;

@@ -5,9 +5,9 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.highwater.broker.backup.store.TopicRestoreMark;
-import io.highwater.broker.cli.CommandRun;
 import io.highwater.broker.security.TestCertificate;
 import io.highwater.broker.security.TestCertificates;
+import io.highwater.cli.CommandRun;
 import io.highwater.itests.released.Archives;
 import io.highwater.itests.rig.Program;
 import io.highwater.itests.rig.ShortLivedJvm;

@@ -4,7 +4,7 @@ import static io.highwater.itests.soak.RackCluster.RACKS;
 import static io.highwater.itests.soak.RackCluster.rackOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.highwater.broker.cli.CommandRun;
+import io.highwater.cli.CommandRun;
 import io.highwater.itests.rig.NodeProcess;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -4,7 +4,7 @@ import static io.highwater.itests.tiering.TieredCluster.TIERED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.highwater.broker.cli.CommandRun;
+import io.highwater.cli.CommandRun;
 import io.highwater.itests.rig.Clients;
 import io.highwater.itests.rig.MixedCluster;
 import io.highwater.storage.dir.FileTree;

@@ -3,7 +3,7 @@ package io.highwater.itests.tiering;
 import static io.highwater.itests.tiering.TieredCluster.TIERED;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.highwater.broker.cli.CommandRun;
+import io.highwater.cli.CommandRun;
 import io.highwater.itests.console.Http;
 import io.highwater.itests.rig.Clients;
 import io.highwater.itests.rig.MixedCluster;

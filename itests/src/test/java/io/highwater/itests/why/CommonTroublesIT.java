@@ -3,9 +3,9 @@ package io.highwater.itests.why;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.highwater.broker.cli.CommandRun;
 import io.highwater.broker.security.TestCertificate;
 import io.highwater.broker.security.TestCertificates;
+import io.highwater.cli.CommandRun;
 import io.highwater.itests.rig.Clients;
 import io.highwater.itests.rig.Ports;
 import io.highwater.itests.rig.RawRequests;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.broker.boot.Broker;
 import io.highwater.broker.boot.StopRequest;
-import io.highwater.broker.cli.CommandRun;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.security.TestCertificate;
 import io.highwater.broker.security.TestCertificates;
+import io.highwater.cli.CommandRun;
 import io.highwater.itests.rig.Clients;
 import io.highwater.itests.rig.Ports;
 import java.io.IOException;

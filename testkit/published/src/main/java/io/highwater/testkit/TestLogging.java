@@ -5,7 +5,7 @@ import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.classic.spi.ConfiguratorRank;
 import ch.qos.logback.core.spi.ContextAwareBase;
-import io.highwater.broker.cli.logging.Logging;
+import io.highwater.cli.logging.Logging;
 
 /**
  * The logging of the published jar, which contains a Logback of its own, apart from the one of the tests. It prints to

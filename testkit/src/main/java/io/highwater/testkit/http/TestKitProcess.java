@@ -1,9 +1,9 @@
 package io.highwater.testkit.http;
 
 import ch.qos.logback.classic.LoggerContext;
-import io.highwater.broker.cli.TestKitPlugin;
-import io.highwater.broker.cli.logging.Logging;
 import io.highwater.broker.observe.http.Json;
+import io.highwater.cli.TestKitPlugin;
+import io.highwater.cli.logging.Logging;
 import io.highwater.testkit.HighwaterTestCluster;
 import java.io.PrintStream;
 import java.util.Optional;

@@ -1,5 +1,0 @@
-/** The commands {@code apply} and {@code export}, and their file of topics, ACLs and quotas. Main thread. */
-@NullMarked
-package io.highwater.broker.cli.apply;
-
-import org.jspecify.annotations.NullMarked;

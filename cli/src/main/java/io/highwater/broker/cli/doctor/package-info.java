@@ -1,5 +1,0 @@
-/** The checks of {@code highwater doctor} that a start does not make. */
-@NullMarked
-package io.highwater.broker.cli.doctor;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Turns the variables and files of a container into the settings of a node. It begins at {@code ImageSettings}. */
-@NullMarked
-package io.highwater.broker.cli.image;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Sets Logback up for the commands, their nodes and the test kit. */
-@NullMarked
-package io.highwater.broker.cli.logging;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,9 +1,0 @@
-/**
- * Restores topics from a backup into a running cluster of Highwater or Kafka, as a client. {@link
- * io.highwater.broker.cli.restore.TopicRestore} has the order of the steps. The command's thread leads them, and a few
- * more read and write the partitions.
- */
-@NullMarked
-package io.highwater.broker.cli.restore;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,41 @@
+package io.highwater.cli;
+
+import io.highwater.cli.copy.ClusterAccess;
+import io.highwater.cli.copy.Redrive;
+import io.highwater.cli.copy.RedriveRequest;
+import java.io.IOException;
+import java.util.Set;
+
+/** {@code highwater redrive}. */
+final class RedriveCommand extends TransferCommand {
+    private final Option<String> groups = text("--group NAME", "only the letters of this share group; can be repeated");
+    private final Option<String> topics =
+            text("--topic NAME", "only the letters for records of this topic; can be repeated");
+    private final Option<Boolean> useCopies =
+            flag("--use-copies", "if retention has deleted an original, send the key and value that its letter has");
+    private final Option<Boolean> again = flag("--again", "also send the originals that an earlier run has sent");
+    private final Option<Boolean> force = flag(
+            "--force",
+            "also send a record that replaces a newer value in a compacted topic, or that is newer than its letter");
+
+    RedriveCommand() {
+        super(
+                "redrive",
+                "DEAD_LETTER_TOPIC",
+                "send the original record of each dead letter to its partition again, once",
+                "0 if all are sent, 3 if some are gone or held back, 1 after a failure");
+    }
+
+    @Override
+    int transfer(ClusterAccess access) throws WrongUsageException, IOException, InterruptedException {
+        RedriveRequest request = new RedriveRequest(
+                operands.get(0),
+                Set.copyOf(groups.values()),
+                Set.copyOf(topics.values()),
+                times(),
+                useCopies.isGiven(),
+                again.isGiven(),
+                force.isGiven());
+        return new Redrive(access, request).run(dryRun.isGiven());
+    }
+}

@@ -1,0 +1,114 @@
+package io.highwater.cli.copy;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.TopicIdPartition;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides which offsets a run of {@code copy} reads.
+ *
+ * @param earlier the position that it goes on from
+ * @param first for each of the bounds
+ * @param ends the same, exclusive
+ * @param skipsEarlier whether the range has offsets that only the earlier run is to have written
+ */
+record CopyPlan(
+        List<LogBounds> bounds,
+        @Nullable CopyPosition earlier,
+        TimeRange times,
+        List<Long> first,
+        List<Long> ends,
+        boolean skipsEarlier) {
+    private static final String AGAIN = "--again copies the whole range once more";
+
+    /** @param atTime the first offset with the range's first time or a later one, or else -1; empty without such a time */
+    static CopyPlan of(
+            CopyRequest request,
+            List<LogBounds> bounds,
+            Map<TopicIdPartition, Long> atTime,
+            @Nullable CopyPosition stored)
+            throws IOException {
+        CopyPosition earlier = stored == null || isOtherRange(stored, request.times()) ? null : stored;
+        boolean resumes = earlier != null && !earlier.isFinished();
+        List<Long> first = new ArrayList<>();
+        List<Long> ends = new ArrayList<>();
+        boolean skipsEarlier = false;
+        for (LogBounds log : bounds) {
+            int index = first.size();
+            long asked = firstAsked(request, log, atTime.getOrDefault(log.partition(), log.start()));
+            if (earlier != null && index < earlier.next().size()) {
+                long next = earlier.next().get(index);
+                long read = resumes ? earlier.pending().get(index) : next;
+                if (read > Math.max(log.stable(), log.highWatermark())) {
+                    throw new IOException(log.partition().topicPartition() + " has lost records: it ends at "
+                            + log.highWatermark() + ", but an earlier run has read it up to " + read + ". " + AGAIN);
+                }
+                skipsEarlier |= asked < read;
+                // A beginning such as "1 hour ago" may have passed the position. Retention that has is reported.
+                asked = resumes || asked == log.start() ? next : Math.max(next, asked);
+            }
+            first.add(asked);
+            ends.add(Math.max(asked, Math.min(request.endOffset(), log.stable())));
+        }
+        // As for consume, a first time alone only chooses where to begin.
+        TimeRange times = request.times().untilMs() == Long.MAX_VALUE ? TimeRange.ALL : request.times();
+        return new CopyPlan(
+                bounds, earlier, earlier != null && resumes ? earlier.times() : times, first, ends, skipsEarlier);
+    }
+
+    /** A finished copy has passed over the records after its last time, so one with a later time cannot go on from it. */
+    private static boolean isOtherRange(CopyPosition stored, TimeRange times) throws IOException {
+        long untilMs = stored.times().untilMs();
+        if (!stored.isFinished() || untilMs == times.untilMs()) {
+            return false;
+        } else if (times.fromMs() <= untilMs) {
+            throw new IOException("an earlier run with these options has copied the records up to "
+                    + Instant.ofEpochMilli(untilMs) + ". Use --from " + Instant.ofEpochMilli(untilMs + 1)
+                    + " for the later ones; " + AGAIN);
+        }
+        return true;
+    }
+
+    private static long firstAsked(CopyRequest request, LogBounds log, long atTime) {
+        Long offset = request.offset();
+        long asked =
+                offset == null ? (atTime < 0 ? log.stable() : atTime) : offset < 0 ? log.stable() + offset : offset;
+        return Math.max(
+                log.start(), Math.min(asked, offset == null || offset < 0 ? log.stable() : log.highWatermark()));
+    }
+
+    /** Whether it only finishes an interrupted range that ends before this one begins, as that of the day before. */
+    boolean leavesOut(TimeRange asked) {
+        return times.untilMs() < asked.fromMs();
+    }
+
+    List<TopicIdPartition> partitions() {
+        return bounds.stream().map(LogBounds::partition).toList();
+    }
+
+    /** Each holds at most one record. */
+    long offsets() {
+        return offsetsFrom(first);
+    }
+
+    long offsetsFrom(List<Long> next) {
+        return IntStream.range(0, next.size())
+                .mapToLong(index -> Math.max(0, ends.get(index) - next.get(index)))
+                .sum();
+    }
+
+    /** Whether a partition's range begins before its offset here. -1 is behind all. */
+    boolean beginsBefore(Map<TopicIdPartition, Long> offsets) {
+        return IntStream.range(0, first.size()).anyMatch(index -> {
+            LogBounds log = bounds.get(index);
+            long offset = offsets.getOrDefault(log.partition(), -1L);
+            long begin = Math.max(log.start(), first.get(index));
+            return begin < ends.get(index) && (offset < 0 || begin < offset);
+        });
+    }
+}

@@ -1,0 +1,95 @@
+package io.highwater.cli.copy;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeader;
+import org.apache.kafka.common.record.internal.CompressionType;
+import org.apache.kafka.common.record.internal.DefaultRecord;
+import org.apache.kafka.common.record.internal.DefaultRecordBatch;
+import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.common.utils.internals.ByteUtils;
+import org.apache.kafka.common.utils.internals.Crc32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A record whose key, value and headers stay as a batch stores them, from {@code bytes[from]} up to {@code bytes[to]}.
+ * Only what stands before them depends on the batch.
+ *
+ * @param codec of its batch
+ */
+@SuppressWarnings("ArrayRecordComponent") // never compared
+record RawRecord(long offset, long timestamp, CompressionType codec, byte[] bytes, int from, int to) {
+    static RawRecord of(
+            long offset, long timestamp, CompressionType codec, @Nullable ByteBuffer key, @Nullable ByteBuffer value) {
+        ByteBuffer out = ByteBuffer.allocate(DefaultRecord.sizeInBytes(0, 0, key, value, Record.EMPTY_HEADERS));
+        for (ByteBuffer field : Arrays.asList(key, value)) {
+            ByteUtils.writeVarint(field == null ? -1 : field.remaining(), out);
+            if (field != null) {
+                out.put(field.duplicate());
+            }
+        }
+        ByteUtils.writeVarint(0, out);
+        return new RawRecord(offset, timestamp, codec, out.array(), 0, out.position());
+    }
+
+    int sizeBytes() {
+        return to - from;
+    }
+
+    /** The size of a batch with only this record, without compression. */
+    int aloneBytes() {
+        int size = 3 + sizeBytes(); // attributes, and deltas of 0 for timestamp and offset
+        return DefaultRecordBatch.RECORD_BATCH_OVERHEAD + ByteUtils.sizeOfVarint(size) + size;
+    }
+
+    @Nullable
+    ByteBuffer key() {
+        return next(fields());
+    }
+
+    @Nullable
+    ByteBuffer value() {
+        ByteBuffer in = fields();
+        var unused = next(in);
+        return next(in);
+    }
+
+    List<Header> headers() {
+        ByteBuffer in = behindValue();
+        List<Header> headers = new ArrayList<>();
+        for (int count = ByteUtils.readVarint(in); count > 0; count--) {
+            headers.add(new RecordHeader(Objects.requireNonNull(next(in)), next(in)));
+        }
+        return headers;
+    }
+
+    /** Of the key and the value. */
+    long checksum() {
+        return Crc32C.compute(bytes, from, behindValue().position() - from);
+    }
+
+    /** One that does not keep its whole batch in memory. */
+    RawRecord detached() {
+        return new RawRecord(offset, timestamp, codec, Arrays.copyOfRange(bytes, from, to), 0, sizeBytes());
+    }
+
+    private ByteBuffer fields() {
+        return ByteBuffer.wrap(bytes, from, sizeBytes());
+    }
+
+    private ByteBuffer behindValue() {
+        ByteBuffer in = fields();
+        var unusedKey = next(in);
+        var unusedValue = next(in);
+        return in;
+    }
+
+    private static @Nullable ByteBuffer next(ByteBuffer in) {
+        return Utils.readBytes(in, ByteUtils.readVarint(in));
+    }
+}

@@ -1,0 +1,82 @@
+package io.highwater.cli.copy;
+
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.StringJoiner;
+import java.util.TreeSet;
+import org.apache.kafka.common.TopicPartition;
+
+/** Counts what has become of the records of a dead-letter topic, and says it. */
+final class RedriveReport {
+    long foreign;
+    long filtered;
+    long repeated;
+    long sentBefore;
+    long sent;
+    long sentCopies;
+
+    /** Of the originals that are gone, those whose letters could stand in. */
+    long unusedCopies;
+
+    private final Map<Unsent, SortedSet<Place>> unsent = new EnumMap<>(Unsent.class);
+
+    private final SortedSet<Place> replacedNewer = new TreeSet<>();
+
+    void onReplacedNewer(Place original) {
+        replacedNewer.add(original);
+    }
+
+    void onUnsent(Place original, Unsent reason) {
+        unsent.computeIfAbsent(reason, unused -> new TreeSet<>()).add(original);
+    }
+
+    boolean isComplete() {
+        return unsent.isEmpty() && replacedNewer.isEmpty();
+    }
+
+    List<String> lines(boolean isDryRun) {
+        List<String> lines = new ArrayList<>();
+        lines.add((isDryRun ? "Would send " : "Sent ") + sent + " records back to their partitions.");
+        add(lines, sentCopies, "Of these, copies from letters, without the original's headers and timestamp");
+        add(lines, replacedNewer.size(), "Of these, originals that have replaced a value written at that moment");
+        addPlaces(lines, replacedNewer);
+        add(lines, sentBefore, "Letters whose originals an earlier run has sent");
+        add(lines, repeated, "Letters that repeat another one");
+        add(lines, filtered, "Letters that the options leave out");
+        add(lines, foreign, "Records that are no dead letters");
+        unsent.forEach((reason, places) -> {
+            lines.add("Not sent: " + places.size() + " originals are " + reason.reason + ".");
+            addPlaces(lines, places);
+        });
+        add(lines, unusedCopies, "Letters with a copy of a gone record's key and value, which --use-copies sends");
+        return lines;
+    }
+
+    private static void addPlaces(List<String> lines, SortedSet<Place> places) {
+        Map<TopicPartition, List<Long>> offsets = new LinkedHashMap<>();
+        places.forEach(each -> offsets.computeIfAbsent(each.partition().topicPartition(), same -> new ArrayList<>())
+                .add(each.offset()));
+        offsets.forEach((partition, all) -> lines.add("  " + partition + ", offsets " + ranges(all)));
+    }
+
+    private static void add(List<String> lines, long count, String what) {
+        if (count > 0) {
+            lines.add(what + ": " + count + ".");
+        }
+    }
+
+    private static String ranges(List<Long> offsets) {
+        StringJoiner text = new StringJoiner(", ");
+        for (int first = 0, last = 0; first < offsets.size(); first = ++last) {
+            while (last + 1 < offsets.size() && offsets.get(last + 1) == offsets.get(last) + 1) {
+                last++;
+            }
+            text.add(offsets.get(first) + (last == first ? "" : "-" + offsets.get(last)));
+        }
+        return text.toString();
+    }
+}

@@ -1,0 +1,5 @@
+/** Sets Logback up for the commands, their nodes and the test kit. */
+@NullMarked
+package io.highwater.cli.logging;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,118 @@
+package io.highwater.cli.records;
+
+import io.highwater.broker.boot.Reason;
+import io.highwater.broker.boot.StartRefusedException;
+import io.highwater.console.schema.Decoded;
+import io.highwater.console.schema.RecordDecoder;
+import io.highwater.console.schema.RegistrySettings;
+import io.highwater.console.schema.SchemaRegistry;
+import io.highwater.coordination.history.Phrases;
+import io.highwater.scheduling.Clock;
+import java.nio.ByteBuffer;
+import java.util.HashSet;
+import java.util.Set;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.utils.Utils;
+import org.jspecify.annotations.Nullable;
+
+/** Decodes the records that {@code consume} prints, and says which it cannot decode. */
+public final class LineDecoder implements AutoCloseable {
+    /** Of a key or value, of its JSON, and of all remembered schemas. */
+    private static final int MAX_BYTES = 16 << 20;
+
+    /** It names the first record for each of so many reasons. */
+    private static final int MAX_NOTES = 5;
+
+    /** A part is null if it has no schema. */
+    record Parts(@Nullable Decoded key, @Nullable Decoded value) {
+        static final Parts NONE = new Parts(null, null);
+
+        /** With JSON in place of the parts that are decoded. */
+        ConsumerRecord<byte[], byte[]> replaceIn(ConsumerRecord<byte[], byte[]> record) {
+            return key == null && value == null
+                    ? record
+                    : new ConsumerRecord<>(
+                            record.topic(),
+                            record.partition(),
+                            record.offset(),
+                            record.timestamp(),
+                            record.timestampType(),
+                            record.serializedKeySize(),
+                            record.serializedValueSize(),
+                            key == null || key.json() == null ? record.key() : key.json(),
+                            value == null || value.json() == null ? record.value() : value.json(),
+                            record.headers(),
+                            record.leaderEpoch());
+        }
+
+        boolean hasFailure() {
+            return (key != null && key.json() == null) || (value != null && value.json() == null);
+        }
+    }
+
+    private final SchemaRegistry registry;
+    private final RecordDecoder decoder;
+    private final Shell shell;
+    private final Set<String> noted = new HashSet<>();
+    private long undecoded;
+
+    private LineDecoder(RegistrySettings settings, String topic, Shell shell) {
+        this.registry = new SchemaRegistry(settings, MAX_BYTES, Clock.SYSTEM);
+        this.decoder = new RecordDecoder(registry, topic);
+        this.shell = shell;
+    }
+
+    /** Null unless the option or the client's settings name a registry. */
+    public static @Nullable LineDecoder of(ChosenTopic topic, @Nullable String url, Shell shell) {
+        try {
+            RegistrySettings settings =
+                    RegistrySettings.ofClient(topic.cluster().settings(), url);
+            return settings == null ? null : new LineDecoder(settings, topic.name(), shell);
+        } catch (KafkaException e) {
+            throw new StartRefusedException(
+                    Phrases.printable("the settings of the schema registry cannot be used: " + Reason.of(e)), e);
+        }
+    }
+
+    static boolean seemsToHaveSchema(ConsumerRecord<byte[], byte[]> record) {
+        return RecordDecoder.seemsToHaveSchema(
+                Utils.wrapNullable(record.value()), header(record, RecordDecoder.VALUE_HEADER));
+    }
+
+    Parts decode(ConsumerRecord<byte[], byte[]> record, boolean withKey) {
+        ByteBuffer key = Utils.wrapNullable(record.key());
+        ByteBuffer value = Utils.wrapNullable(record.value());
+        Parts parts = new Parts(
+                withKey ? decoder.decode(true, key, value, header(record, RecordDecoder.KEY_HEADER)) : null,
+                decoder.decode(false, value, key, header(record, RecordDecoder.VALUE_HEADER)));
+        if (parts.hasFailure()) {
+            undecoded++;
+            note("key", parts.key, record);
+            note("value", parts.value, record);
+        }
+        return parts;
+    }
+
+    private void note(String name, @Nullable Decoded part, ConsumerRecord<?, ?> record) {
+        if (part != null && part.failure() != null && noted.size() < MAX_NOTES && noted.add(part.failure())) {
+            shell.note("the " + name + " at offset " + record.offset() + " of " + record.topic() + "-"
+                    + record.partition() + " cannot be decoded: " + part.failure());
+        }
+    }
+
+    private static @Nullable ByteBuffer header(ConsumerRecord<?, ?> record, String name) {
+        Header last = record.headers().lastHeader(name);
+        return last == null ? null : Utils.wrapNullable(last.value());
+    }
+
+    @Override
+    public void close() {
+        registry.close();
+        if (undecoded > 0) {
+            shell.note(
+                    undecoded + (undecoded == 1 ? " record was" : " records were") + " printed without being decoded");
+        }
+    }
+}
