@@ -32,6 +32,7 @@
   <modules>
     <module>harness</module>
     <module>scheduling</module>
+    <module>text</module>
     <module>wire</module>
     <module>storage</module>
     <module>replication</module>
@@ -411,6 +412,11 @@
       <dependency>
         <groupId>io.highwater</groupId>
         <artifactId>scheduling</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.highwater</groupId>
+        <artifactId>text</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

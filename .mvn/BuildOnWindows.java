@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  */
 final class BuildOnWindows {
     private static final String[] MODULES =
-            "scheduling wire storage replication control-plane coordination tiering broker-server console cli testkit"
+            "scheduling text wire storage replication control-plane coordination tiering broker-server console cli testkit"
                     .split(" ");
     private static final String TOOLS = "console/target/tools";
     private static final String MAVEN = "cmd /d /c .\\mvnw.cmd -B -T 3 -Pquick -am package ";

@@ -24,6 +24,10 @@
     </dependency>
     <dependency>
       <groupId>io.highwater</groupId>
+      <artifactId>text</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.highwater</groupId>
       <artifactId>wire</artifactId>
     </dependency>
     <dependency>

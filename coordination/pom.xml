@@ -18,6 +18,10 @@
       <artifactId>scheduling</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.highwater</groupId>
+      <artifactId>text</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-group-coordinator</artifactId>
     </dependency>

@@ -16,6 +16,7 @@
 
   <dependencies>
     <dependency><groupId>io.highwater</groupId><artifactId>scheduling</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.highwater</groupId><artifactId>text</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.highwater</groupId><artifactId>wire</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.highwater</groupId><artifactId>storage</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.highwater</groupId><artifactId>replication</artifactId><version>${project.version}</version></dependency>

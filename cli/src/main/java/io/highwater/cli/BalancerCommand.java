@@ -4,7 +4,7 @@ import io.highwater.broker.boot.StartRefusedException;
 import io.highwater.broker.cluster.balance.state.MoveJson;
 import io.highwater.cli.balance.BalanceClient;
 import io.highwater.cli.balance.BalanceSession;
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import java.util.Map;
 
 /** What {@code drain}, {@code balance} and {@code can-stop} share: each chooses a step of a {@link BalanceSession}. */

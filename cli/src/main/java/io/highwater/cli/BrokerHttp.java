@@ -11,7 +11,7 @@ import io.highwater.cli.client.ClusterConnection;
 import io.highwater.cli.client.ClusterConnection.Cluster;
 import io.highwater.cli.client.HttpCalls;
 import io.highwater.cli.client.HttpCalls.Answer;
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;

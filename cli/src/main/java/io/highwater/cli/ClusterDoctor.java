@@ -5,7 +5,7 @@ import io.highwater.cli.client.ClusterConnection;
 import io.highwater.cli.takeover.ClusterFacts;
 import io.highwater.cli.takeover.ClusterSurvey;
 import io.highwater.cli.takeover.TakeoverRules;
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import io.vertx.core.json.JsonObject;
 import java.io.PrintStream;
 import java.util.concurrent.ExecutionException;

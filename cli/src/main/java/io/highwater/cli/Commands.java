@@ -3,7 +3,7 @@ package io.highwater.cli;
 import io.highwater.broker.boot.Reason;
 import io.highwater.broker.boot.StartRefusedException;
 import io.highwater.cli.records.Shell;
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,12 +1,12 @@
 package io.highwater.cli;
 
-import io.highwater.broker.time.TimeReader;
 import io.highwater.cli.records.ChosenTopic;
 import io.highwater.cli.records.LineConsumer;
 import io.highwater.cli.records.LineDecoder;
 import io.highwater.cli.records.ReadRange;
 import io.highwater.console.schema.RegistrySettings;
 import io.highwater.scheduling.Clock;
+import io.highwater.text.TimeReader;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.HashSet;

@@ -7,7 +7,7 @@ import io.highwater.broker.backup.store.Manifest;
 import io.highwater.cli.backup.RestoreFinish;
 import io.highwater.cli.backup.restore.SuspendedSettings;
 import io.highwater.cli.client.ClusterConnection;
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,7 +5,7 @@ import io.highwater.broker.boot.StartRefusedException;
 import io.highwater.cli.client.ClusterConnection;
 import io.highwater.cli.client.ClusterConnection.Cluster;
 import io.highwater.controlplane.Hosts;
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

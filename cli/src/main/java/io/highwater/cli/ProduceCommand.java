@@ -4,7 +4,7 @@ import io.highwater.broker.boot.Reason;
 import io.highwater.broker.boot.StartRefusedException;
 import io.highwater.cli.records.LineProducer;
 import io.highwater.cli.records.LineRecord;
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import java.io.File;
 import java.io.FileInputStream;
 import java.io.IOException;

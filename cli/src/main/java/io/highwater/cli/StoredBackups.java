@@ -10,7 +10,7 @@ import io.highwater.broker.backup.store.BackupStore;
 import io.highwater.broker.backup.store.Manifest;
 import io.highwater.broker.boot.Reason;
 import io.highwater.cli.backup.BackupConsole;
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

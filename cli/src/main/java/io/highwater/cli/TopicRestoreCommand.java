@@ -1,12 +1,12 @@
 package io.highwater.cli;
 
 import io.highwater.broker.backup.store.BackupStore;
-import io.highwater.broker.time.TimeReader;
 import io.highwater.cli.client.ClusterConnection;
 import io.highwater.cli.client.InternalTopics;
 import io.highwater.cli.restore.TopicRestore;
 import io.highwater.cli.restore.TopicRestoreRequest;
 import io.highwater.scheduling.Clock;
+import io.highwater.text.TimeReader;
 import java.io.IOException;
 import java.time.DateTimeException;
 import java.time.Duration;

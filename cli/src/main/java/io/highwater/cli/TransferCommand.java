@@ -2,12 +2,12 @@ package io.highwater.cli;
 
 import io.highwater.broker.boot.Reason;
 import io.highwater.broker.boot.StartRefusedException;
-import io.highwater.broker.time.TimeReader;
 import io.highwater.cli.backup.BackupConsole;
 import io.highwater.cli.copy.ClusterAccess;
 import io.highwater.cli.copy.TimeRange;
 import io.highwater.cli.restore.ClusterRetries;
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
+import io.highwater.text.TimeReader;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;

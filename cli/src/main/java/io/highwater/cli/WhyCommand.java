@@ -5,7 +5,7 @@ import io.highwater.broker.boot.StartRefusedException;
 import io.highwater.broker.security.HttpTickets;
 import io.highwater.cli.client.ClusterConnection;
 import io.highwater.cli.local.LocalPorts;
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.URLEncoder;

@@ -622,7 +622,7 @@ class ArchitectureTest {
     }
 
     private static Set<String> usableBy(String layer) {
-        Set<String> usable = new HashSet<>(List.of(layer, "scheduling"));
+        Set<String> usable = new HashSet<>(List.of(layer, "scheduling", "text"));
         Deque<String> open = new ArrayDeque<>(usable);
         while (!open.isEmpty()) {
             for (String below : ALLOWED.getOrDefault(open.pop(), List.of())) {

@@ -13,7 +13,7 @@ import io.highwater.broker.inspection.journal.RefusalReport;
 import io.highwater.broker.observe.http.Json;
 import io.highwater.console.why.WhyReport;
 import io.highwater.console.why.WhyReport.Finding;
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Locale;

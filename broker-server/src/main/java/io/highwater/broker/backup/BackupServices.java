@@ -6,9 +6,9 @@ import io.highwater.broker.inspection.Condition;
 import io.highwater.broker.replicas.Partitions;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.ControlPlane;
-import io.highwater.coordination.history.Phrases;
 import io.highwater.coordination.txn.TransactionCoordination;
 import io.highwater.scheduling.Clock;
+import io.highwater.text.Phrases;
 import java.io.IOException;
 import java.util.List;
 

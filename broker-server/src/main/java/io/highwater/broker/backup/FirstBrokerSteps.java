@@ -23,7 +23,7 @@ import io.highwater.controlplane.MetadataIdentity;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.controlplane.TieredIndex;
 import io.highwater.controlplane.TopicView;
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,9 +1,9 @@
 package io.highwater.broker.backup;
 
 import io.highwater.broker.backup.store.BackupStore;
-import io.highwater.coordination.history.Phrases;
 import io.highwater.scheduling.Clock;
 import io.highwater.scheduling.RateBucket;
+import io.highwater.text.Phrases;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.concurrent.TimeUnit;

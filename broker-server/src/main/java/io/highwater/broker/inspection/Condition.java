@@ -1,6 +1,6 @@
 package io.highwater.broker.inspection;
 
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import java.util.List;
 
 /**

@@ -1,4 +1,4 @@
-/** Timers on event loops, and points in time as people write them. */
+/** The timers of event loops, by the clock of their node. */
 @NullMarked
 package io.highwater.broker.time;
 

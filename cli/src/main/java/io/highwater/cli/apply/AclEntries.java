@@ -2,7 +2,7 @@ package io.highwater.cli.apply;
 
 import io.highwater.cli.apply.ClusterFile.Acl;
 import io.highwater.cli.apply.YamlNodes.Field;
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;

@@ -2,7 +2,7 @@ package io.highwater.cli.apply;
 
 import io.highwater.broker.boot.StartRefusedException;
 import io.highwater.cli.client.InternalTopics;
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

@@ -2,7 +2,7 @@ package io.highwater.cli.apply;
 
 import io.highwater.broker.boot.Reason;
 import io.highwater.broker.boot.StartRefusedException;
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

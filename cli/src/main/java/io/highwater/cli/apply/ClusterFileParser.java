@@ -3,7 +3,7 @@ package io.highwater.cli.apply;
 import io.highwater.cli.apply.ClusterFile.Setting;
 import io.highwater.cli.apply.YamlNodes.Field;
 import io.highwater.cli.client.InternalTopics;
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

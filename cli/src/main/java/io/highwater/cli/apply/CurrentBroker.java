@@ -2,7 +2,7 @@ package io.highwater.cli.apply;
 
 import io.highwater.broker.boot.StartRefusedException;
 import io.highwater.cli.client.BrokerConnections;
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.HashMap;

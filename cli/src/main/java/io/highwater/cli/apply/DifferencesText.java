@@ -1,7 +1,7 @@
 package io.highwater.cli.apply;
 
 import io.highwater.cli.apply.Differences.Change;
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.highwater.cli.apply;
 import io.highwater.broker.boot.StartRefusedException;
 import io.highwater.cli.client.ClusterConnection;
 import io.highwater.cli.client.InternalTopics;
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

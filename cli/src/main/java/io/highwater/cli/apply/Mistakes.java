@@ -2,7 +2,7 @@ package io.highwater.cli.apply;
 
 import io.highwater.broker.boot.StartRefusedException;
 import io.highwater.broker.config.SimilarName;
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashSet;

@@ -2,7 +2,7 @@ package io.highwater.cli.apply;
 
 import io.highwater.cli.apply.ClusterFile.Quota;
 import io.highwater.cli.apply.YamlNodes.Field;
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;

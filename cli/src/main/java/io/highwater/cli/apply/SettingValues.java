@@ -4,7 +4,7 @@ import io.highwater.broker.config.InvalidSettingException;
 import io.highwater.broker.config.Setting;
 import io.highwater.broker.config.SettingTable;
 import io.highwater.broker.config.SimilarName;
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

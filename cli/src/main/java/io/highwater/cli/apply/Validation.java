@@ -8,7 +8,7 @@ import io.highwater.cli.apply.ClusterFile.Topic;
 import io.highwater.cli.apply.Differences.Count;
 import io.highwater.cli.balance.FactorChanges;
 import io.highwater.controlplane.access.AclHosts;
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;

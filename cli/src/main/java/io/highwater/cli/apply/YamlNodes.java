@@ -1,6 +1,6 @@
 package io.highwater.cli.apply;
 
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -2,8 +2,8 @@ package io.highwater.cli.backup;
 
 import io.highwater.broker.backup.store.Manifest;
 import io.highwater.broker.cluster.balance.state.MoveJson;
-import io.highwater.coordination.history.Phrases;
 import io.highwater.scheduling.Clock;
+import io.highwater.text.Phrases;
 import java.io.PrintStream;
 import java.time.Instant;
 import java.util.Collection;

@@ -4,7 +4,7 @@ import io.highwater.broker.backup.store.BackupCatalog.Topic;
 import io.highwater.broker.backup.store.Suspension;
 import io.highwater.broker.backup.store.TopicRestoreMark;
 import io.highwater.broker.backup.store.UnfinishedTopics;
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

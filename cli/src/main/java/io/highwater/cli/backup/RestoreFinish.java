@@ -8,7 +8,7 @@ import io.highwater.broker.boot.Reason;
 import io.highwater.cli.backup.restore.RestorePlan;
 import io.highwater.cli.backup.restore.SuspendedSettings;
 import io.highwater.controlplane.format.RestoredCluster;
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -10,7 +10,7 @@ import io.highwater.broker.config.BrokerConfig;
 import io.highwater.cli.backup.restore.NodeRestore;
 import io.highwater.cli.backup.restore.RestorePlan;
 import io.highwater.controlplane.format.RestoredCluster;
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

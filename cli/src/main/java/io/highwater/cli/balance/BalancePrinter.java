@@ -7,7 +7,7 @@ import io.highwater.broker.cluster.balance.plan.PlanPreview;
 import io.highwater.broker.cluster.balance.plan.StopCheck;
 import io.highwater.broker.cluster.balance.state.MoveJson;
 import io.highwater.broker.cluster.balance.state.StoredMoves;
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;

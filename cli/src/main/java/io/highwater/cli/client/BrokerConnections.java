@@ -1,7 +1,7 @@
 package io.highwater.cli.client;
 
 import io.highwater.controlplane.SteadyTime;
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;

@@ -9,7 +9,7 @@ import io.highwater.broker.boot.Reason;
 import io.highwater.broker.boot.StartRefusedException;
 import io.highwater.broker.config.SettingsFile;
 import io.highwater.controlplane.Hosts;
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

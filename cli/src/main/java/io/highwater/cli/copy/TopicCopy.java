@@ -1,8 +1,8 @@
 package io.highwater.cli.copy;
 
 import io.highwater.cli.backup.BackupConsole;
-import io.highwater.coordination.history.Phrases;
 import io.highwater.scheduling.ThreadPool;
+import io.highwater.text.Phrases;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;

@@ -8,7 +8,7 @@ import io.highwater.broker.config.ListenerEndpoint;
 import io.highwater.broker.security.ListenerConfigs;
 import io.highwater.cli.client.HttpCalls;
 import io.highwater.controlplane.Hosts;
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

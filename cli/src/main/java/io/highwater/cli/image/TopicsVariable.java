@@ -2,7 +2,7 @@ package io.highwater.cli.image;
 
 import io.highwater.cli.apply.ClusterFile;
 import io.highwater.cli.apply.Mistakes;
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

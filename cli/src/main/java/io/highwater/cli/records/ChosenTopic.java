@@ -3,7 +3,7 @@ package io.highwater.cli.records;
 import io.highwater.broker.boot.Reason;
 import io.highwater.broker.boot.StartRefusedException;
 import io.highwater.cli.client.ClusterConnection;
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;

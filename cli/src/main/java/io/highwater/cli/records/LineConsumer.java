@@ -3,7 +3,7 @@ package io.highwater.cli.records;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.highwater.broker.boot.StartRefusedException;
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import java.io.BufferedOutputStream;
 import java.io.PrintStream;
 import java.time.Duration;

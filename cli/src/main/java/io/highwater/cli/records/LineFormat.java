@@ -2,8 +2,8 @@ package io.highwater.cli.records;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.highwater.coordination.history.Phrases;
 import io.highwater.storage.system.FileRules;
+import io.highwater.text.Phrases;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.stream.Collectors;

@@ -1,6 +1,6 @@
 package io.highwater.cli.records;
 
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.highwater.cli.records;
 
-import io.highwater.coordination.history.Phrases;
 import io.highwater.scheduling.Clock;
+import io.highwater.text.Phrases;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

@@ -5,7 +5,7 @@ import io.highwater.broker.backup.store.BackupId;
 import io.highwater.broker.backup.store.BackupStore;
 import io.highwater.broker.backup.store.Manifest;
 import io.highwater.cli.backup.BackupConsole;
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import io.highwater.tiering.store.UnreadableObjectException;
 import java.io.IOException;
 import java.util.HashMap;

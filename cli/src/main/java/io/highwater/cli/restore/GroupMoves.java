@@ -2,7 +2,7 @@ package io.highwater.cli.restore;
 
 import io.highwater.broker.boot.Reason;
 import io.highwater.coordination.group.StoredOffset;
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.Map;

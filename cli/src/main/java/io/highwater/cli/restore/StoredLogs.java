@@ -5,7 +5,7 @@ import io.highwater.broker.backup.store.BackupStore;
 import io.highwater.broker.backup.store.Extent;
 import io.highwater.broker.backup.store.LogIndex;
 import io.highwater.broker.backup.store.LostRange;
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;

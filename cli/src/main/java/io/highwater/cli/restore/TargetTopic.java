@@ -1,7 +1,7 @@
 package io.highwater.cli.restore;
 
 import io.highwater.cli.client.BrokerConnections;
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

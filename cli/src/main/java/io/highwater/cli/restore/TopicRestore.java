@@ -7,7 +7,7 @@ import io.highwater.broker.backup.store.BackupStore;
 import io.highwater.broker.backup.store.UnfinishedTopics;
 import io.highwater.cli.backup.BackupConsole;
 import io.highwater.cli.client.ClusterConnection;
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ import io.highwater.broker.backup.store.LostRange;
 import io.highwater.broker.backup.store.Manifest;
 import io.highwater.broker.backup.store.TopicRestoreMark;
 import io.highwater.cli.backup.BackupConsole;
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

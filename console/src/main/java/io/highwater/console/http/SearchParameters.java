@@ -1,12 +1,12 @@
 package io.highwater.console.http;
 
 import io.highwater.broker.observe.http.BadRequestException;
-import io.highwater.broker.time.TimeReader;
 import io.highwater.console.records.PartName;
 import io.highwater.console.records.RecordQuery;
 import io.highwater.console.records.RecordQuery.Origin;
 import io.highwater.console.records.SearchCursor;
 import io.highwater.controlplane.TopicView;
+import io.highwater.text.TimeReader;
 import io.vertx.core.http.HttpServerRequest;
 import java.time.DateTimeException;
 import java.time.Instant;

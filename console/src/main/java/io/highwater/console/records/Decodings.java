@@ -2,7 +2,7 @@ package io.highwater.console.records;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.highwater.console.schema.Decoded;
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 

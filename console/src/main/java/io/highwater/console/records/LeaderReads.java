@@ -3,7 +3,7 @@ package io.highwater.console.records;
 import io.highwater.broker.peer.FetchedBatch;
 import io.highwater.broker.peer.PeerRequest;
 import io.highwater.controlplane.PartitionView;
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import io.highwater.wire.frame.FrameException;
 import io.vertx.core.Future;
 import java.io.IOException;

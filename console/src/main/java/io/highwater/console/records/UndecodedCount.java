@@ -1,6 +1,6 @@
 package io.highwater.console.records;
 
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.highwater.console.schema;
 
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.HashSet;

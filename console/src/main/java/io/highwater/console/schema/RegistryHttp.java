@@ -1,9 +1,9 @@
 package io.highwater.console.schema;
 
 import io.highwater.controlplane.pem.PemEngineFactory;
-import io.highwater.coordination.history.Phrases;
 import io.highwater.scheduling.Clock;
 import io.highwater.scheduling.Timers;
+import io.highwater.text.Phrases;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

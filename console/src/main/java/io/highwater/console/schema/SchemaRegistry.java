@@ -1,8 +1,8 @@
 package io.highwater.console.schema;
 
-import io.highwater.coordination.history.Phrases;
 import io.highwater.scheduling.Clock;
 import io.highwater.scheduling.ThreadPool;
+import io.highwater.text.Phrases;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;

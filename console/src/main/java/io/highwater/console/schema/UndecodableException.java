@@ -1,6 +1,6 @@
 package io.highwater.console.schema;
 
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import java.io.IOException;
 import java.net.UnknownHostException;
 

@@ -9,7 +9,7 @@ import io.highwater.broker.inspection.journal.MissedRead;
 import io.highwater.broker.inspection.journal.OffsetAnswer;
 import io.highwater.console.why.Setbacks.Setback;
 import io.highwater.coordination.history.GroupCause;
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

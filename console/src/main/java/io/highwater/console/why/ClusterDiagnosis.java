@@ -5,7 +5,7 @@ import static io.highwater.console.why.Sentences.count;
 import io.highwater.broker.inspection.Cause;
 import io.highwater.console.why.WhyReport.Finding;
 import io.highwater.controlplane.PartitionView;
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

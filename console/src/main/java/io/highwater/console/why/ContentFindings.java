@@ -1,8 +1,8 @@
 package io.highwater.console.why;
 
 import static io.highwater.console.why.Sentences.count;
-import static io.highwater.coordination.history.Phrases.duration;
-import static io.highwater.coordination.history.Phrases.quoted;
+import static io.highwater.text.Phrases.duration;
+import static io.highwater.text.Phrases.quoted;
 
 import io.highwater.broker.config.SimilarName;
 import io.highwater.broker.inspection.Cause;
@@ -11,7 +11,7 @@ import io.highwater.broker.inspection.LogOutline.Sentence;
 import io.highwater.broker.inspection.PartitionName;
 import io.highwater.broker.inspection.ReplicaState;
 import io.highwater.console.why.WhyReport.Finding;
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ import io.highwater.broker.inspection.Cause;
 import io.highwater.broker.inspection.journal.LostDeadLetters.Loss;
 import io.highwater.broker.inspection.journal.RefusalCounts;
 import io.highwater.console.why.WhyReport.Finding;
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.highwater.console.why;
 
 import static io.highwater.console.why.Sentences.count;
-import static io.highwater.coordination.history.Phrases.duration;
-import static io.highwater.coordination.history.Phrases.quoted;
+import static io.highwater.text.Phrases.duration;
+import static io.highwater.text.Phrases.quoted;
 
 import io.highwater.broker.inspection.Cause;
 import io.highwater.broker.inspection.CoordinatedGroup;
@@ -17,7 +17,7 @@ import io.highwater.console.why.Setbacks.Setback;
 import io.highwater.console.why.WhyReport.Finding;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.coordination.history.GroupCause;
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;

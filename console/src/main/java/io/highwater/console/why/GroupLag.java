@@ -6,7 +6,7 @@ import io.highwater.broker.inspection.LogOutline;
 import io.highwater.broker.inspection.PartitionName;
 import io.highwater.broker.inspection.ReplicaState;
 import io.highwater.console.why.WhyReport.Finding;
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;

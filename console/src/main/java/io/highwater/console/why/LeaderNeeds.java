@@ -10,7 +10,7 @@ import io.highwater.broker.inspection.journal.OffsetAnswer;
 import io.highwater.console.why.LeaderSchedule.Need;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.PartitionView;
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -8,7 +8,7 @@ import io.highwater.console.why.WhyReport.Finding;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.controlplane.TopicView;
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;

@@ -7,7 +7,7 @@ import io.highwater.broker.inspection.RemoteState;
 import io.highwater.broker.inspection.ReplicaState;
 import io.highwater.console.why.WhyReport.Finding;
 import io.highwater.controlplane.PartitionView;
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -13,7 +13,7 @@ import io.highwater.broker.inspection.journal.PartitionReaders;
 import io.highwater.broker.observe.status.CommitMarks;
 import io.highwater.console.why.WhyReport.Finding;
 import io.highwater.controlplane.PartitionView;
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

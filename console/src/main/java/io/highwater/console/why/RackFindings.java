@@ -3,7 +3,7 @@ package io.highwater.console.why;
 import io.highwater.broker.inspection.Cause;
 import io.highwater.console.why.WhyReport.Finding;
 import io.highwater.controlplane.BrokerView;
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

@@ -1,6 +1,6 @@
 package io.highwater.console.why;
 
-import static io.highwater.coordination.history.Phrases.duration;
+import static io.highwater.text.Phrases.duration;
 
 import io.highwater.broker.inspection.Cause;
 import io.highwater.broker.inspection.GroupEventReport;

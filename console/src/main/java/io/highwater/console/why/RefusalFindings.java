@@ -1,7 +1,7 @@
 package io.highwater.console.why;
 
-import static io.highwater.coordination.history.Phrases.duration;
-import static io.highwater.coordination.history.Phrases.quoted;
+import static io.highwater.text.Phrases.duration;
+import static io.highwater.text.Phrases.quoted;
 
 import io.highwater.broker.inspection.Cause;
 import io.highwater.broker.inspection.GroupMember;
@@ -14,7 +14,7 @@ import io.highwater.console.why.WhyReport.Finding;
 import io.highwater.controlplane.BrokerView;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.TopicView;
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

@@ -3,7 +3,7 @@ package io.highwater.console.why;
 import io.highwater.broker.inspection.Cause;
 import io.highwater.broker.inspection.journal.RefusalReport;
 import io.highwater.broker.inspection.journal.RefusalReport.Subject;
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;

@@ -2,7 +2,7 @@ package io.highwater.console.why;
 
 import io.highwater.broker.inspection.GroupMember;
 import io.highwater.broker.inspection.PartitionName;
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;

@@ -1,7 +1,7 @@
 package io.highwater.console.why;
 
 import static io.highwater.console.why.Sentences.count;
-import static io.highwater.coordination.history.Phrases.duration;
+import static io.highwater.text.Phrases.duration;
 
 import io.highwater.broker.inspection.CommitProgress;
 import io.highwater.broker.inspection.CoordinatedGroup.Committed;

@@ -1,7 +1,7 @@
 package io.highwater.console.why;
 
 import static io.highwater.console.why.Sentences.count;
-import static io.highwater.coordination.history.Phrases.quoted;
+import static io.highwater.text.Phrases.quoted;
 
 import io.highwater.broker.inspection.Cause;
 import io.highwater.broker.inspection.CoordinatedGroup;

@@ -7,7 +7,7 @@ import io.highwater.broker.inspection.GroupEventReport;
 import io.highwater.broker.inspection.GroupMember;
 import io.highwater.broker.inspection.Note;
 import io.highwater.console.view.Coverage;
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import java.util.List;
 import java.util.Set;
 import java.util.function.UnaryOperator;

@@ -1,5 +1,6 @@
 package io.highwater.coordination.history;
 
+import io.highwater.text.Phrases;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;

@@ -2,6 +2,7 @@ package io.highwater.coordination.history;
 
 import io.highwater.coordination.runtime.StateTopic;
 import io.highwater.scheduling.Clock;
+import io.highwater.text.Phrases;
 import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.List;

@@ -1,5 +1,7 @@
 package io.highwater.coordination.history;
 
+import io.highwater.text.Phrases;
+
 /**
  * How events name a member. All parts are cut to {@link Phrases#MAX_CHARS}.
  *

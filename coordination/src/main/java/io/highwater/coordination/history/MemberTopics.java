@@ -1,5 +1,6 @@
 package io.highwater.coordination.history;
 
+import io.highwater.text.Phrases;
 import java.util.Set;
 import java.util.stream.Stream;
 

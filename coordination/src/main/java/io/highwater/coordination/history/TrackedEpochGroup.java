@@ -1,5 +1,6 @@
 package io.highwater.coordination.history;
 
+import io.highwater.text.Phrases;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

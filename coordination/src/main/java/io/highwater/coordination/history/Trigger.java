@@ -1,8 +1,9 @@
 package io.highwater.coordination.history;
 
-import static io.highwater.coordination.history.Phrases.duration;
-import static io.highwater.coordination.history.Phrases.quoted;
+import static io.highwater.text.Phrases.duration;
+import static io.highwater.text.Phrases.quoted;
 
+import io.highwater.text.Phrases;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.highwater.broker.backup.store;
 
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;

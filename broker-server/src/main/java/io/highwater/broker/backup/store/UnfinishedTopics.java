@@ -1,7 +1,7 @@
 package io.highwater.broker.backup.store;
 
 import io.highwater.controlplane.ClusterImage;
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

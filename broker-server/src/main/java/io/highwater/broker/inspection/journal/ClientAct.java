@@ -1,6 +1,6 @@
 package io.highwater.broker.inspection.journal;
 
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 
 /**
  * Who has done something, and when.

@@ -1,7 +1,7 @@
 package io.highwater.broker.inspection.journal;
 
 import io.highwater.broker.inspection.journal.RefusalReport.Subject;
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

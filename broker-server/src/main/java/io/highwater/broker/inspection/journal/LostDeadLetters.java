@@ -1,6 +1,6 @@
 package io.highwater.broker.inspection.journal;
 
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

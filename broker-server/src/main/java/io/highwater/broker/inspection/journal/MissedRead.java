@@ -1,6 +1,6 @@
 package io.highwater.broker.inspection.journal;
 
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 
 /**
  * A consumer has asked for records that were deleted. A fetch does not name its group.

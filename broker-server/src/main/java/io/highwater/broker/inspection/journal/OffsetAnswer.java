@@ -1,6 +1,6 @@
 package io.highwater.broker.inspection.journal;
 
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 
 /**
  * An answer from which a consumer may have learnt where to begin in a partition.

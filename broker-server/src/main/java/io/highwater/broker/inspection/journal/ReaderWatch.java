@@ -1,6 +1,6 @@
 package io.highwater.broker.inspection.journal;
 
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -2,7 +2,7 @@ package io.highwater.broker.inspection.journal;
 
 import io.highwater.broker.inspection.journal.RefusalReport.Sender;
 import io.highwater.broker.inspection.journal.RefusalReport.Subject;
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

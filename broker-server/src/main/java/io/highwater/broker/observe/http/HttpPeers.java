@@ -12,7 +12,7 @@ import io.highwater.broker.peer.PeerRequest;
 import io.highwater.broker.peer.PeerRequests;
 import io.highwater.controlplane.BrokerView;
 import io.highwater.controlplane.Hosts;
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import io.netty.channel.ConnectTimeoutException;
 import io.vertx.core.Context;
 import io.vertx.core.Future;

@@ -1,7 +1,7 @@
 package io.highwater.broker.observe.status;
 
-import static io.highwater.coordination.history.Phrases.duration;
-import static io.highwater.coordination.history.Phrases.size;
+import static io.highwater.text.Phrases.duration;
+import static io.highwater.text.Phrases.size;
 
 import io.highwater.broker.inspection.LogOutline.Sentence;
 import io.highwater.broker.inspection.RemoteState;

@@ -6,7 +6,7 @@ import io.highwater.broker.inspection.AssignedMember;
 import io.highwater.broker.inspection.GroupMember;
 import io.highwater.broker.inspection.PartitionName;
 import io.highwater.coordination.group.GroupCoordination;
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

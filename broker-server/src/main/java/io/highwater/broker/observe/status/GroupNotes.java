@@ -1,6 +1,6 @@
 package io.highwater.broker.observe.status;
 
-import static io.highwater.coordination.history.Phrases.quoted;
+import static io.highwater.text.Phrases.quoted;
 
 import io.highwater.broker.inspection.AssignedMember;
 import io.highwater.broker.inspection.Cause;
@@ -11,7 +11,7 @@ import io.highwater.broker.inspection.journal.ClientAct;
 import io.highwater.broker.inspection.journal.RecentCommits.Commit;
 import io.highwater.broker.inspection.journal.RecentCommits.Rewind;
 import io.highwater.coordination.history.MemberTopics;
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

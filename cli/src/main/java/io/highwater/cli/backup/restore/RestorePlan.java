@@ -6,7 +6,7 @@ import io.highwater.broker.backup.store.LostRange;
 import io.highwater.broker.backup.store.Manifest;
 import io.highwater.broker.backup.store.Suspension;
 import io.highwater.controlplane.format.RestoredCluster;
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;

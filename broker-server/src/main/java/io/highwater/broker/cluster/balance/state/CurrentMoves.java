@@ -7,7 +7,7 @@ import io.highwater.broker.metrics.SeriesWriter;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.ImageChange;
 import io.highwater.controlplane.ImageListener;
-import io.highwater.coordination.history.Phrases;
+import io.highwater.text.Phrases;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

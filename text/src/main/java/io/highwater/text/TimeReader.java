@@ -1,4 +1,4 @@
-package io.highwater.broker.time;
+package io.highwater.text;
 
 import static java.time.temporal.ChronoField.NANO_OF_SECOND;
 

@@ -1,14 +1,14 @@
-package io.highwater.coordination.history;
+package io.highwater.text;
 
 import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 
-/** How sentences about groups write durations, lists and the text of clients. */
+/** How messages write durations, lists and the text of clients. */
 public final class Phrases {
     /** Longer text of a client is cut. */
-    static final int MAX_CHARS = 200;
+    public static final int MAX_CHARS = 200;
 
     private static final int MAX_LISTED = 3;
     private static final List<String> UNITS = List.of("KiB", "MiB", "GiB", "TiB", "PiB");

@@ -1,4 +1,4 @@
-package io.highwater.broker.time;
+package io.highwater.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
