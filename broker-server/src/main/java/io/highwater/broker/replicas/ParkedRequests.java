@@ -28,9 +28,10 @@ public final class ParkedRequests implements RoleListener {
     }
 
     /**
-     * Completes on this thread or a worker: with false when {@code mustWait} has ended, with true at the limit.
+     * Completes on this thread or a worker with false when {@code mustWait} has ended. At the limit it completes
+     * with true, on the thread of the deadlines.
      *
-     * @param mustWait is asked now and after each {@link #wake}, perhaps by two workers at once, or just after the end
+     * @param mustWait is asked now and after each {@link #wake}, perhaps by two threads at once; it must not wait
      * @param whenGivenUp takes the action that fails the wait
      */
     public Future<Boolean> park(
@@ -102,7 +103,7 @@ public final class ParkedRequests implements RoleListener {
         @Override
         public void onPassed() {
             isOverdue = true;
-            wake();
+            check(); // not on a worker, because all of them may hang in a disk
         }
     }
 }

@@ -209,6 +209,17 @@ class ParkedRequestsTest {
         assertThat(storedRecords()).isOne();
     }
 
+    /** All workers can hang, in appends to a disk that hangs. */
+    @ParameterizedTest
+    @EnumSource(names = {"CUT_OFF", "CUT_OFF_BELOW_MINIMUM", "LATE_FOLLOWER"})
+    void aDoubtInVainEndsTheConnectionWithoutAWorker(Reason reason) {
+        Future<ApiMessage> response = park(reason, 1);
+
+        node.clock.advance(10_000);
+
+        assertThat(response.cause()).isInstanceOf(UnanswerableException.class);
+    }
+
     @Test
     void aWaitInVainEndsTheLaterOnes() {
         Future<ApiMessage> first = park(Reason.CREATED, 1);

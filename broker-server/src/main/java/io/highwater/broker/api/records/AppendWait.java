@@ -48,7 +48,7 @@ final class AppendWait {
         this.workers = workers;
     }
 
-    /** Succeeds on this thread or a worker when the request may be appended or refused. */
+    /** Succeeds when the request may be appended or refused. After a wait, it does so on a thread that must not append. */
     Future<Void> of(ApiRequest request, ProduceRequestData body, ProduceAccess access) {
         Queue<PartitionView> roles = null;
         for (TopicProduceData topic : body.topicData()) {

@@ -17,6 +17,7 @@ import io.highwater.storage.validation.ValidationBudget;
 import io.vertx.core.Future;
 import java.util.Iterator;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.apache.kafka.common.internals.Topic;
@@ -150,7 +151,13 @@ final class ProduceHandler implements ApiHandler<ProduceRequestData> {
             if (!ProducedBatch.isTransactional(body)) {
                 return waited;
             }
-            return waited.succeeded() ? checkTransaction() : waited.compose(ended -> checkTransaction());
+            if (waited.succeeded()) {
+                return checkTransaction();
+            }
+            // On a worker, because the check takes the locks of partitions.
+            return waited.compose(ended ->
+                            Future.fromCompletionStage(CompletableFuture.supplyAsync(this::checkTransaction, workers)))
+                    .compose(check -> check);
         }
 
         private Future<Void> checkTransaction() {
