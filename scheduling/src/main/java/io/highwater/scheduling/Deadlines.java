@@ -3,7 +3,7 @@ package io.highwater.scheduling;
 import org.jspecify.annotations.Nullable;
 
 /** Calls objects after a delay, unless they are cancelled before. Any thread. */
-public interface Deadlines {
+public interface Deadlines extends Scheduler {
     /**
      * An object that can be called after a delay. Created by its owner, so that setting a deadline allocates nothing.
      */
@@ -28,4 +28,17 @@ public interface Deadlines {
 
     /** Cancels it. It may still be called if that has just begun. */
     void cancel(Deadline deadline);
+
+    /** The task must not wait. */
+    @Override
+    default Runnable after(long delayMs, Runnable task) {
+        Deadline deadline = new Deadline() {
+            @Override
+            public void onPassed() {
+                task.run();
+            }
+        };
+        set(deadline, delayMs);
+        return () -> cancel(deadline);
+    }
 }

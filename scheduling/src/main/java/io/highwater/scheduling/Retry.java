@@ -3,7 +3,6 @@ package io.highwater.scheduling;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -70,10 +69,10 @@ public record Retry(Clock clock, Backoff backoff, long limitMs) {
     /**
      * As {@link #until(Attempt, Predicate)}, without blocking. An attempt that fails ends the loop.
      *
-     * @param timer runs a task after so many milliseconds, such as {@link Clock#after}
+     * @param timer runs each attempt but the first
      */
     public <T> CompletableFuture<T> untilAsync(
-            BiConsumer<Long, Runnable> timer, Supplier<CompletionStage<T>> attempt, Predicate<T> isFinal) {
+            Scheduler timer, Supplier<CompletionStage<T>> attempt, Predicate<T> isFinal) {
         // All attempts complete the same future: a chain of futures would grow with each.
         CompletableFuture<T> last = new CompletableFuture<>();
         Pauses pauses = begin();
@@ -86,7 +85,7 @@ public record Retry(Clock clock, Backoff backoff, long limitMs) {
                             if (isFinal.test(result) || pauses.isOver()) {
                                 last.complete(result);
                             } else {
-                                timer.accept(pauses.nextMs(), this);
+                                timer.after(pauses.nextMs(), this);
                             }
                         })
                         .exceptionally(failure -> {

@@ -120,9 +120,10 @@ class RetryTest {
         throw new IOException("attempt " + attempt());
     }
 
-    private void after(long delayMs, Runnable task) {
+    private Runnable after(long delayMs, Runnable task) {
         clock.advance(delayMs);
         timers.add(task);
+        return () -> {};
     }
 
     private void runTimers() {

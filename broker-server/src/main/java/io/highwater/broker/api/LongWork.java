@@ -53,7 +53,7 @@ public final class LongWork implements AutoCloseable {
     private final long maxResponseBytes;
     private final LongFunction<Executor> after;
     private final Executor nextTick;
-private final TurnQueue queue;
+    private final TurnQueue queue;
 
     /** Apart, because a request may still hold a place in {@link #queue} when its response is ready. */
     private final TurnQueue computations;
@@ -77,7 +77,7 @@ private final TurnQueue queue;
         this.after = after;
         this.nextTick = memory.clock().delayed(MemoryBudget.TICK_MS);
         this.queue = new TurnQueue(WORKERS, nextTick);
-this.computations = new TurnQueue(WORKERS, nextTick);
+        this.computations = new TurnQueue(WORKERS, nextTick);
     }
 
     /** Whether the requests of an API are small, and nobody knows the size of a response before it is made. */

@@ -128,7 +128,8 @@ final class BrokerRouter {
         new OffsetAnswerWatch(node.metrics().traffic().offsetAnswers(), replicas.partitions(), controlPlane::image)
                 .addTo(routes);
         new CommitWatch(node.metrics().traffic().commits(), node.clock()).addTo(routes);
-        new TopicChangeWatch(node.metrics().traffic().topicChanges(), controlPlane::image, cluster.longWork(), node.clock())
+        new TopicChangeWatch(
+                        node.metrics().traffic().topicChanges(), controlPlane::image, cluster.longWork(), node.clock())
                 .addTo(routes);
         return routes.build(node.versions());
     }

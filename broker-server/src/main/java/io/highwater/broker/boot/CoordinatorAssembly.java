@@ -70,7 +70,7 @@ final class CoordinatorAssembly {
                         Retry.every(
                                 atStart.getInt("add.partitions.to.txn.retry.backoff.ms"),
                                 atStart.getInt("add.partitions.to.txn.retry.backoff.max.ms"),
-                                node.clock())),
+                                node.timers())),
                 node.metrics().transactions());
         verifier = new ClearingVerifier(asking, this::markers);
 

@@ -131,7 +131,7 @@ final class StartSteps {
                     slow.add(step.name + " " + tookMs + " ms");
                 }
             } catch (Exception e) {
-                LOG.warn("could not stop {} cleanly ({} ms)", step.name, starting.elapsedMs(), e);
+                LOG.warn("could not stop {} cleanly ({} ms)", step.name, one.elapsedMs(), e);
             }
         }
         LOG.atLevel(level)

@@ -22,18 +22,9 @@ final class TelemetryAssembly {
                         : (int) Math.min(Integer.MAX_VALUE, HeapBound.TELEMETRY.bytes() / SERIES_BYTES),
                 node.exporters()::current,
                 node.clock(),
-                (delayMs, task) -> deadlines.set(deadlineOf(task), delayMs));
+                deadlines::after);
         steps.done("client telemetry", telemetry::close);
         node.metrics().addTelemetry(new TelemetryMetrics(telemetry::sample, telemetry::series));
         return telemetry;
-    }
-
-    private static Deadlines.Deadline deadlineOf(Runnable task) {
-        return new Deadlines.Deadline() {
-            @Override
-            public void onPassed() {
-                task.run();
-            }
-        };
     }
 }

@@ -69,14 +69,7 @@ public final class DirectoryTasks implements BackgroundTasks {
 
     static Future<Void> after(long waitMs, Deadlines deadlines) {
         Promise<Void> waited = Promise.promise();
-        deadlines.set(
-                new Deadlines.Deadline() {
-                    @Override
-                    public void onPassed() {
-                        waited.complete();
-                    }
-                },
-                waitMs);
+        deadlines.after(waitMs, waited::complete);
         return waited.future();
     }
 

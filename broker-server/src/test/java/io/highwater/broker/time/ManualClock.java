@@ -34,6 +34,11 @@ public final class ManualClock implements Clock, Deadlines {
         set.remove(deadline);
     }
 
+    @Override
+    public Runnable after(long delayMs, Runnable task) {
+        return Deadlines.super.after(delayMs, task);
+    }
+
     /** How many deadlines are set. */
     public synchronized int pending() {
         return set.size();

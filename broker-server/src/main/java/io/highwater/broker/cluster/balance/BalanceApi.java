@@ -66,8 +66,11 @@ public final class BalanceApi implements AutoCloseable {
     private final ControllerCalls controller;
 
     /** Users that may only describe the cluster cannot hold up those that may alter it. */
-    private final Map<AclOperation, ThreadPool> threads =
-            Map.of(AclOperation.DESCRIBE, newThread(), AclOperation.ALTER, newThread());
+    private final Map<AclOperation, ThreadPool> threads = Map.of(
+            AclOperation.DESCRIBE,
+            ThreadPool.single("highwater-balance-questions", MAX_WAITING),
+            AclOperation.ALTER,
+            ThreadPool.single("highwater-balance-commands", MAX_WAITING));
 
     BalanceApi(ControlPlane controlPlane, ClusterReader reader, ControllerCalls controller) {
         this.controlPlane = controlPlane;
@@ -341,9 +344,5 @@ public final class BalanceApi implements AutoCloseable {
                         .setResourceName("")
                         .setErrorCode(answer.error.code())
                         .setErrorMessage(answer.text)));
-    }
-
-    private static ThreadPool newThread() {
-        return ThreadPool.single("highwater-balance-commands", MAX_WAITING);
     }
 }

@@ -92,7 +92,7 @@ public final class DeadLetterQueue {
     CompletableFuture<List<DeadLetters>> write(
             String group, Partition source, List<DeadLetters> letters, BooleanSupplier isWanted) {
         return retry.untilAsync(
-                        Alarm.timerOf(deadlines),
+                        deadlines,
                         () -> attempt(group, source, letters),
                         attempt -> !isWanted.getAsBoolean() || !attempt.mustBeRepeated())
                 .thenApply(attempt -> {

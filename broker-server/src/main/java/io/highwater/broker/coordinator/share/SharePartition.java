@@ -70,7 +70,7 @@ public final class SharePartition {
     private boolean isWritingDeadLetters;
 
     /** For the first lock that runs out; null if it is not set. */
-    private @Nullable Alarm alarm;
+    private @Nullable Runnable endAlarm;
 
     private long alarmAtMs;
     private volatile @Nullable ApiError ended;
@@ -404,18 +404,18 @@ public final class SharePartition {
     }
 
     private void setAlarm(long atMs) {
-        if (alarm == null || atMs < alarmAtMs) {
+        if (endAlarm == null || atMs < alarmAtMs) {
             cancelAlarm();
-            alarm = new Alarm(this::onAlarm);
             alarmAtMs = atMs;
-            services.deadlines().set(alarm, Math.max(1, atMs - services.clock().monotonicMs()));
+            endAlarm = services.deadlines()
+                    .after(Math.max(1, atMs - services.clock().monotonicMs()), this::onAlarm);
         }
     }
 
     private void cancelAlarm() {
-        if (alarm != null) {
-            services.deadlines().cancel(alarm);
-            alarm = null;
+        if (endAlarm != null) {
+            endAlarm.run();
+            endAlarm = null;
         }
     }
 

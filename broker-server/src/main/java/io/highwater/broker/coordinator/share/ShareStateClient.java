@@ -66,8 +66,7 @@ public final class ShareStateClient implements ShareStates {
 
     @Override
     public CompletableFuture<ShareState> ask(StateRequest request, ShareState partition) {
-        return retry.untilAsync(
-                Alarm.timerOf(deadlines), () -> askOnce(request, partition), state -> !isPassing(state));
+        return retry.untilAsync(deadlines, () -> askOnce(request, partition), state -> !isPassing(state));
     }
 
     /** The coordinator may learn of a topic later than this broker. */

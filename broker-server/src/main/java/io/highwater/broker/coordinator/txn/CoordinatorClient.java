@@ -66,7 +66,7 @@ public final class CoordinatorClient implements TransactionVerifier {
                 .setVerifyOnly(!adds);
         partitions.forEach(partition -> add(question, partition));
         return Future.fromCompletionStage(retry.untilAsync(
-                retry.clock()::after,
+                retry.clock(),
                 () -> askOnce(question, partitions).toCompletionStage(),
                 errors -> !adds || !errors.containsValue(Errors.CONCURRENT_TRANSACTIONS)));
     }
