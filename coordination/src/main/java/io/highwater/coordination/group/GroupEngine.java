@@ -1,6 +1,5 @@
 package io.highwater.coordination.group;
 
-import org.apache.kafka.coordinator.group.GroupCoordinatorRecordSerde;
 import io.highwater.coordination.pattern.PatternThreads;
 import io.highwater.coordination.runtime.CoordinatorTime;
 import io.highwater.coordination.runtime.SleepingEvents;
@@ -17,6 +16,7 @@ import org.apache.kafka.coordinator.common.runtime.CoordinatorRuntimeMetrics;
 import org.apache.kafka.coordinator.common.runtime.MultiThreadedEventProcessor;
 import org.apache.kafka.coordinator.common.runtime.PartitionWriter;
 import org.apache.kafka.coordinator.group.GroupCoordinatorConfig;
+import org.apache.kafka.coordinator.group.GroupCoordinatorRecordSerde;
 import org.apache.kafka.coordinator.group.GroupCoordinatorService;
 import org.apache.kafka.coordinator.group.GroupCoordinatorShard;
 import org.apache.kafka.coordinator.group.GroupShardBuilder;
