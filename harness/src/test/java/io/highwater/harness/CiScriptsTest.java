@@ -32,11 +32,11 @@ class CiScriptsTest {
     void eachSubjectOfTheIntegrationTestsHasAClassInTheGate() throws IOException {
         Set<Path> subjects = new TreeSet<>();
         Set<Path> inGate = new TreeSet<>();
-        try (Stream<Path> files = Stream.concat(
-                Files.walk(ROOT.resolve("itests/src/test/java")),
-                Files.walk(ROOT.resolve("itests/browser/src/test/java")))) {
-            for (Path test :
-                    files.filter(file -> file.toString().endsWith("IT.java")).toList()) {
+        try (Stream<Path> plain = Files.walk(ROOT.resolve("itests/src/test/java"));
+                Stream<Path> inBrowser = Files.walk(ROOT.resolve("itests/browser/src/test/java"))) {
+            for (Path test : Stream.concat(plain, inBrowser)
+                    .filter(file -> file.toString().endsWith("IT.java"))
+                    .toList()) {
                 subjects.add(test.getParent());
                 if (Files.readString(test).contains("@Tag(\"gate\")")) {
                     inGate.add(test.getParent());

@@ -18,9 +18,9 @@ public record Backoff(long firstMs, long maxMs, double jitter) {
         return new Backoff(pauseMs, pauseMs);
     }
 
-    /** @param earlierPauses 0 after the first failure */
+    /** The next pause. After the first failure, there are no earlier ones. */
     public long pauseMs(int earlierPauses) {
-        double plainMs = Math.min(maxMs, Math.scalb((double) firstMs, earlierPauses));
+        double plainMs = Math.min((double) maxMs, Math.scalb((double) firstMs, earlierPauses));
         double factor = 1 + jitter * ThreadLocalRandom.current().nextDouble(-1, 1);
         return Math.min(maxMs, (long) (plainMs * factor));
     }

@@ -91,6 +91,7 @@ public interface Clock extends Scheduler {
     }
 
     /** As {@link Condition#awaitNanos}. It can return early, so the caller reads the clock again. */
+    @SuppressWarnings("WaitNotInLoop") // the loop is the caller's
     default void awaitSignal(Condition condition, long nanos) throws InterruptedException {
         condition.awaitNanos(nanos);
     }

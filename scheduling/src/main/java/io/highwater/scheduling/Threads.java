@@ -15,7 +15,7 @@ public final class Threads {
         return create(name, 0, task);
     }
 
-    /** @param stackBytes 0 for the usual size */
+    /** The same with another size of the stack; 0 stands for the usual one. */
     public static Thread create(String name, long stackBytes, Runnable task) {
         Thread thread = new Thread(null, task, name, stackBytes);
         thread.setDaemon(true);

@@ -69,7 +69,7 @@ class ParkedRequestsTest {
     private static final List<Integer> ALONE = List.of(TestNode.ID);
     private static final int TIMEOUT_MS = 30_000;
 
-    private enum Reason {
+    enum Reason {
         CREATED,
         ELECTED,
         CUT_OFF,
@@ -78,7 +78,7 @@ class ParkedRequestsTest {
         MOVE
     }
 
-    private enum Event {
+    enum Event {
         ROLE_GIVEN(true, Reason.CREATED, Reason.ELECTED),
         OTHER_ELECTED(false, Reason.CREATED, Reason.ELECTED),
         LOG_OFFLINE(false, Reason.CREATED, Reason.ELECTED, Reason.CUT_OFF, Reason.LATE_FOLLOWER),
@@ -93,6 +93,8 @@ class ParkedRequestsTest {
         PAUSE_ENDS(true, Reason.MOVE);
 
         final boolean appends;
+
+        @SuppressWarnings("ImmutableEnumChecker") // it is made by Set.of
         final Set<Reason> ends;
 
         Event(boolean appends, Reason... ends) {

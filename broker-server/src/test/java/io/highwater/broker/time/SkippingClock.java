@@ -63,6 +63,7 @@ public final class SkippingClock implements Clock {
     }
 
     @Override
+    @SuppressWarnings("WaitNotInLoop")
     public void awaitSignal(Condition condition, long nanos) throws InterruptedException {
         condition.awaitNanos(Math.min(nanos, TimeUnit.MILLISECONDS.toNanos(NOTICED_WITHIN_MS)));
     }

@@ -151,7 +151,7 @@ final class TableSizes {
                 fields.add(field);
             }
         }
-        return fields;
+        return List.copyOf(fields);
     }
 
     private static String nameOf(Field field) {

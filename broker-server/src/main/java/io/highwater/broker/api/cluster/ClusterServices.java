@@ -12,7 +12,7 @@ import io.highwater.scheduling.Clock;
  * @param config the configuration of this node
  * @param controlPlane has the metadata, and changes them
  * @param leaders tells whether the leaders of new topics accept records
- * @param delays runs tasks later
+ * @param clock runs tasks later
  * @param longWork creates large responses
  */
 public record ClusterServices(
