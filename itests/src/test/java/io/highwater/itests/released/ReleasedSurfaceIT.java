@@ -44,6 +44,7 @@ class ReleasedSurfaceIT {
     }
 
     @Test
+    @Tag("gate")
     void theRoutesAndFieldsOfTheTestKitRemain() throws Exception {
         assertNoneIsGone(Surface.promised(Surface.KIT_ROUTES), KitRoutes.of(Build.current(), directory));
     }
