@@ -2,6 +2,7 @@ package io.highwater.broker.api;
 
 import io.highwater.scheduling.Backoff;
 import io.highwater.scheduling.Clock;
+import io.highwater.scheduling.Retry;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.concurrent.TimeUnit;
@@ -82,7 +83,9 @@ public final class RetryWait {
 
     /** The same for a condition that takes time to check. A failed check ends the wait. */
     public Future<Void> untilConfirmed(ApiRequest request, Supplier<Future<Boolean>> condition) {
-        return until(request, poll(condition, clock.nanos(), 0));
+        var holds = new Retry(clock, BACKOFF, MAX_MS)
+                .untilAsync(clock, () -> condition.get().toCompletionStage(), isTrue -> isTrue);
+        return until(request, Future.fromCompletionStage(holds));
     }
 
     /** Goes on with a request after a wait, on a thread that may ask the authorizer. */
@@ -91,17 +94,6 @@ public final class RetryWait {
         return Future.fromCompletionStage(
                         wait.toCompletionStage().thenApplyAsync(ended -> next.get(), request.authorizerThreads()))
                 .compose(response -> response);
-    }
-
-    private Future<Void> poll(Supplier<Future<Boolean>> condition, long startNanos, int attempts) {
-        return condition.get().compose(holds -> {
-            if (holds || clock.msSince(startNanos) > MAX_MS) {
-                return Future.succeededFuture();
-            }
-            Promise<Void> pause = Promise.promise();
-            clock.after(BACKOFF.pauseMs(attempts), pause::complete);
-            return pause.future().compose(over -> poll(condition, startNanos, attempts + 1));
-        });
     }
 
     private void measure(Future<?> event) {
