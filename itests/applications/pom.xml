@@ -14,7 +14,7 @@
   <description>Kafka Connect, Spring and Flink with transactions. Only with -Papplications.</description>
 
   <properties>
-    <flink.version>2.2.1</flink.version>
+    <flink.version>2.3.1</flink.version>
   </properties>
 
   <dependencies>
@@ -50,7 +50,7 @@
       <!-- This one contains its own kafka-clients, in other packages. -->
       <groupId>org.apache.flink</groupId>
       <artifactId>flink-sql-connector-kafka</artifactId>
-      <version>5.0.0-2.2</version>
+      <version>5.1.0-2.3</version>
       <scope>test</scope>
     </dependency>
     <dependency>
