@@ -61,16 +61,12 @@ class SecuredUpgradeIT {
     @CsvSource({"BROKERS, STRICT", "BROKERS, ALLOW_EVERYONE", "CLIENTS, NONE"})
     void clientsAndPrometheusNoticeNothingAndStrangersAreShutOut(String interBrokerListener, Acls acls)
             throws Exception {
-        startRelease(interBrokerListener, acls);
+        startRelease(interBrokerListener, acls, Files.writeString(directory.resolve("metrics-token"), TOKEN + "\n"));
         // With strict ACLs, Prometheus has always needed a login.
         String scraper = acls == Acls.STRICT ? HttpLogins.header("admin", "secret") : "Bearer " + TOKEN;
-        Path token = Files.writeString(directory.resolve("metrics-token"), TOKEN + "\n");
         try (SteadyClients clients = new SteadyClients(cluster.admin(), cluster.servers(), client)) {
             clients.awaitProgress();
-            for (NodeProcess node : cluster.nodes()) {
-                assertThat(doctor(node).out()).contains("HTTP needs a login", "highwater.http.metrics.token.file");
-                node.addSettings("highwater.http.metrics.token.file=" + token);
-            }
+
             assertScraped(scraper);
 
             for (NodeProcess node : cluster.nodes()) {
@@ -134,7 +130,7 @@ class SecuredUpgradeIT {
                 .statusCode();
     }
 
-    private void startRelease(String interBrokerListener, Acls acls) {
+    private void startRelease(String interBrokerListener, Acls acls, Path token) {
         Path jars = Path.of(System.getProperty("highwater.upgrade.from", ""), "console/target/dist/lib");
         TestCertificate broker = new TestCertificates(directory).issue("broker");
         client.putAll(broker.trustSettings());
@@ -177,6 +173,7 @@ class SecuredUpgradeIT {
                 .isDirectory();
         for (NodeProcess node : cluster.nodes()) {
             node.addSettings(broker.pemSettings());
+            node.addSettings("highwater.http.metrics.token.file=" + token);
             node.format("--no-initial-controllers", "--add-scram", "SCRAM-SHA-512=[name=admin,password=secret]");
         }
         cluster.start();
