@@ -34,7 +34,7 @@ final class Substitutions {
             Type.getInternalName(ThreadlessPool.class));
 
     private static final Pattern OWNERS = Pattern.compile(
-            "(java|org/apache/kafka)/.*/(Uuid|UUID|System|Thread|LockSupport|Executors|CompletableFuture|FileChannel|MappedByteBuffer)");
+            "(java|org/apache/kafka|io/highwater)/.*/(Uuid|UUID|System|Thread|LockSupport|Clock|Timers|FileChannel|MappedByteBuffer)");
 
     private static final Set<String> METHODS = Stream.of(JdkSubstitutes.class.getDeclaredMethods())
             .map(method -> method.getName() + Type.getMethodDescriptor(method))
@@ -64,6 +64,7 @@ final class Substitutions {
             call.owner = CLASSES.getOrDefault(call.owner, call.owner);
         } else if (hasSubstitute(call.owner, call.name, asStatic)) {
             call.setOpcode(Opcodes.INVOKESTATIC);
+            call.itf = false;
             call.owner = Type.getInternalName(JdkSubstitutes.class);
             call.desc = asStatic;
         }

@@ -1,15 +1,14 @@
 package io.highwater.broker.interleaving.schedule;
 
 import io.highwater.broker.time.ManualClock;
+import io.highwater.scheduling.Clock;
+import io.highwater.scheduling.Timers;
 import java.io.IOException;
 import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
 
@@ -66,32 +65,17 @@ public final class JdkSubstitutes {
         return true;
     }
 
-    public static ExecutorService newSingleThreadExecutor(ThreadFactory factory) {
-        return new ThreadlessPool(1, factory);
-    }
-
-    public static ExecutorService newFixedThreadPool(int threads, ThreadFactory factory) {
-        return new ThreadlessPool(threads, factory);
-    }
-
-    public static ExecutorService newCachedThreadPool(ThreadFactory factory) {
-        return new ThreadlessPool(Integer.MAX_VALUE, factory);
-    }
-
-    public static Executor delayedExecutor(long delay, TimeUnit unit) {
-        return delayedExecutor(delay, unit, Runnable::run);
-    }
-
-    public static Executor delayedExecutor(long delay, TimeUnit unit, Executor executor) {
-        return task -> Tasks.later(unit.toMillis(delay), () -> executor.execute(task));
-    }
-
-    public static <T> CompletableFuture<T> orTimeout(CompletableFuture<T> future, long timeout, TimeUnit unit) {
+    public static <T> CompletableFuture<T> orTimeout(Clock clock, CompletableFuture<T> future, long timeoutMs) {
         return future;
     }
 
     public static <T> CompletableFuture<T> completeOnTimeout(
-            CompletableFuture<T> future, T value, long timeout, TimeUnit unit) {
+            Clock clock, CompletableFuture<T> future, T value, long timeoutMs) {
         return future;
+    }
+
+    /** Only the first round runs. */
+    public static Runnable every(Timers timers, long firstMs, long intervalMs, Runnable task) {
+        return timers.after(firstMs, task);
     }
 }

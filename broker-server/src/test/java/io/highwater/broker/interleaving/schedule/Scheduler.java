@@ -1,13 +1,15 @@
 package io.highwater.broker.interleaving.schedule;
 
-import io.highwater.scheduling.ThreadPool;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -21,8 +23,14 @@ public final class Scheduler {
     /** Far more than any operation needs. */
     private static final int MAX_ACCESSES = 500_000;
 
-    private static final ExecutorService SECOND_THREAD =
-            ThreadPool.single("second-operation", ThreadPool.LIMITED_BY_CALLER);
+    /** No pool of the product, for which {@link ThreadlessPool} stands in. */
+    private static final ExecutorService SECOND_THREAD = new ThreadPoolExecutor(
+            0,
+            1,
+            10,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(),
+            Thread.ofPlatform().name("second-operation").daemon().factory());
 
     private static @Nullable Scheduler active;
 

@@ -67,12 +67,6 @@ public class ThreadlessPool extends ScheduledThreadPoolExecutor {
         return scheduled;
     }
 
-    /** Only the first round runs. */
-    @Override
-    public ScheduledFuture<?> scheduleWithFixedDelay(Runnable task, long first, long delay, TimeUnit unit) {
-        return schedule(task, first, unit);
-    }
-
     @Override
     public void shutdown() {
         Accesses.object(this, "", true, "ThreadlessPool.shutdown");
