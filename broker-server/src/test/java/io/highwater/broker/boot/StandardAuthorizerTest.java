@@ -41,11 +41,23 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * A node with Kafka's authorizer. Everybody is anonymous here, so the ACLs tell clients apart by their address: the node
- * itself and its administrator come from 127.0.0.1, the others from 127.0.0.2.
+ * itself and its administrator come from 127.0.0.1, the others from 127.0.0.2 and 127.0.0.3.
  */
 class StandardAuthorizerTest {
     private static final String INSIDE = "127.0.0.1";
     private static final String OUTSIDE = "127.0.0.2";
+    private static final String WITH_ONE_RIGHT = "127.0.0.3";
+
+    /** For each there is a topic name on which {@link #WITH_ONE_RIGHT} has only that right. */
+    private static final Set<AclOperation> OF_TOPICS = EnumSet.of(
+            AclOperation.READ,
+            AclOperation.WRITE,
+            AclOperation.CREATE,
+            AclOperation.DELETE,
+            AclOperation.ALTER,
+            AclOperation.DESCRIBE,
+            AclOperation.DESCRIBE_CONFIGS,
+            AclOperation.ALTER_CONFIGS);
 
     @TempDir
     static Path directory;
@@ -62,6 +74,9 @@ class StandardAuthorizerTest {
         broker = node(Map.of("super.users", "User:ANONYMOUS"));
         for (ResourceType type : List.of(ResourceType.TOPIC, ResourceType.GROUP, ResourceType.CLUSTER)) {
             grant(type, type == ResourceType.CLUSTER ? Resource.CLUSTER_NAME : "*", AclOperation.ALL, INSIDE);
+        }
+        for (AclOperation only : OF_TOPICS) {
+            grant(ResourceType.TOPIC, "only-" + only, only, WITH_ONE_RIGHT);
         }
         CreateTopicsRequestData topics = new CreateTopicsRequestData();
         topics.topics()
@@ -129,6 +144,30 @@ class StandardAuthorizerTest {
                         .contains(
                                 "refused " + api.name + " of User:ANONYMOUS from " + OUTSIDE,
                                 "lacks CLUSTER_ACTION on the cluster"));
+    }
+
+    /** A client without any ACL does not show that a request asks for the right one. These versions name their topics. */
+    @ParameterizedTest
+    @CsvSource({
+        "PRODUCE, 12, WRITE",
+        "FETCH, 12, READ",
+        "DELETE_RECORDS, 2, DELETE",
+        "DESCRIBE_PRODUCERS, 0, READ",
+        "LIST_OFFSETS, 10, DESCRIBE",
+        "OFFSET_FOR_LEADER_EPOCH, 4, DESCRIBE"
+    })
+    void onlyTheRightThatKafkaAsksForOpensATopic(ApiKeys api, short version, AclOperation needed) throws IOException {
+        for (AclOperation granted : OF_TOPICS) {
+            boolean impliesDescribe = granted != AclOperation.DESCRIBE_CONFIGS
+                    && granted != AclOperation.ALTER_CONFIGS
+                    && granted != AclOperation.CREATE;
+            boolean isAllowed = granted == needed || (needed == AclOperation.DESCRIBE && impliesDescribe);
+            ApiMessage request = SampleRequests.of(api, version, Map.of("only-" + granted, Uuid.ZERO_UUID));
+
+            assertThat(errors(ask(WITH_ONE_RIGHT, ListenerRole.BROKER, request, version), version))
+                    .as("with " + granted)
+                    .containsExactly(isAllowed ? Errors.UNKNOWN_TOPIC_OR_PARTITION : Errors.TOPIC_AUTHORIZATION_FAILED);
+        }
     }
 
     @Test
