@@ -14,7 +14,7 @@
   <description>Kafka Connect, Spring and Flink with transactions. Only with -Papplications.</description>
 
   <properties>
-    <flink.version>2.3.1</flink.version>
+    <flink.version>2.3.0</flink.version>
   </properties>
 
   <dependencies>
