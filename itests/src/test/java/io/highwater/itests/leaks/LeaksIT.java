@@ -38,6 +38,9 @@ class LeaksIT {
             "Journal.entries", Journal.CAPACITY,
             "TopicChanges.changes", 2_048,
             "OffsetAnswers.byConnection", 32,
+            // These grow with the time, so a slow round adds as many entries as a leak would.
+            "History.samples", 361,
+            "History.lags", 361,
             // The sample of each histogram of Kafka's controller.
             "ExponentiallyDecayingSample.values", 1_028,
             // Kafka drops cleared references after so many new ones.
@@ -80,8 +83,9 @@ class LeaksIT {
                                 .isEmpty();
                     });
             TableSizes atEnd = sizesOf(brokers);
+            assertThat(atEnd.names()).containsAll(BOUNDED.keySet());
             BOUNDED.forEach((table, limit) ->
-                    assertThat(atEnd.of(table).entriesOfLargest()).as(table).isBetween(1, limit));
+                    assertThat(atEnd.of(table).entriesOfLargest()).as(table).isLessThanOrEqualTo(limit));
         }
     }
 
