@@ -2,6 +2,8 @@ package io.highwater.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.scheduling.Clock;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -78,6 +80,14 @@ class BlockedCommonPoolTest {
         assertThat(pool.getQueuedSubmissionCount())
                 .as("tasks for the common pool")
                 .isEqualTo(queuedBefore);
+    }
+
+    /** No step above needs a timeout, which the brokers would only miss after a fault. */
+    @Test
+    void theirTimeoutsPass() {
+        assertThat(Clock.SYSTEM.completeOnTimeout(new CompletableFuture<>(), "passed", 1))
+                .succeedsWithin(Duration.ofMinutes(1))
+                .isEqualTo("passed");
     }
 
     private static long lastStableOffset(Admin admin) throws Exception {

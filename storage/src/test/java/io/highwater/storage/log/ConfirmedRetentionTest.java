@@ -80,6 +80,28 @@ class ConfirmedRetentionTest {
         }
     }
 
+    /** Segments begin at 0, 20, 40 and 60, and all are beyond the local limit. */
+    @ParameterizedTest
+    @ValueSource(strings = {"local.retention.ms", "local.retention.bytes"})
+    void localRetentionDeletesOnlyWholeSegmentsThatWereCopied(String limit) throws IOException {
+        try (DamagedLog damaged = new DamagedLog(directory)) {
+            damaged.fixture.with("remote.storage.enable", "true").with(limit, 1);
+            damaged.restart(() -> {});
+            PartitionLog log = damaged.log;
+            retain(log, NOW + 1_000);
+            assertThat(log.localStartOffset()).as("before the store is known").isZero();
+
+            for (long copiedEnd = 0; copiedEnd <= 60; copiedEnd++) {
+                log.onCopied(copiedEnd, log.epochs());
+                retain(log, NOW + 1_000);
+
+                assertThat(log.localStartOffset())
+                        .as("copied up to %d", copiedEnd)
+                        .isEqualTo(copiedEnd / 20 * 20);
+            }
+        }
+    }
+
     /** The start rises to 60. Segments begin at 0, 20, 40 and 60. */
     @ParameterizedTest(name = "{0}, {1}")
     @CsvSource({
