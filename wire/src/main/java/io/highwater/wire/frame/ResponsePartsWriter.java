@@ -79,9 +79,6 @@ final class ResponsePartsWriter implements Writable {
             writeByteBuffer(memory.buffer());
         } else if (records instanceof UnalignedMemoryRecords memory) {
             writeByteBuffer(memory.buffer());
-        } else if (records instanceof TransferableRecords transferable) {
-            // Only the quorum's own log and snapshots come as Kafka's file records: few and small.
-            insert(CopyingChannel.copy(transferable, fields.alloc()), transferable.sizeInBytes());
         } else {
             throw new IllegalStateException("no way to write records of " + records.getClass());
         }

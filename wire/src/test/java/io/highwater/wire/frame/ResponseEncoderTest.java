@@ -158,17 +158,6 @@ class ResponseEncoderTest {
     }
 
     @Test
-    void fileRecordsOfTheMetadataLogAreCopied(@TempDir Path dir) throws IOException {
-        Path path = dir.resolve("00000000000000000000.log");
-        Files.writeString(path, "quorum records");
-        try (FileRecords file = FileRecords.open(path.toFile())) {
-            EncodedResponse encoded = encode(fetch(file.slice(7, 7)));
-
-            assertThat(records(drain(encoded))).containsExactly("records");
-        }
-    }
-
-    @Test
     void emptyRecordsAddNoPartAndAreReleased() {
         LeasedRecords empty = LeasedRecords.mapped(ByteBuffer.allocateDirect(0), released::incrementAndGet);
 
