@@ -1,5 +1,6 @@
 package io.highwater.cli.copy;
 
+import io.highwater.cli.client.AbortedTransactions;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -129,9 +130,7 @@ final class BatchReader {
             return new Chunk(List.of(), start, true);
         }
         Errors.forCode(data.errorCode()).maybeThrow();
-        var aborted = new PriorityQueue<>(Comparator.comparingLong(FetchResponseData.AbortedTransaction::firstOffset));
-        aborted.addAll(Objects.requireNonNullElse(data.abortedTransactions(), List.of()));
-        Set<Long> aborting = new HashSet<>();
+        AbortedTransactions aborted = new AbortedTransactions(data);
         MemoryRecords records = (MemoryRecords) FetchResponse.recordsOrFail(data);
         ByteBuffer bytes = records.buffer().slice();
         List<SourceBatch> batches = new ArrayList<>();
@@ -142,23 +141,11 @@ final class BatchReader {
                 throw new KafkaException(partition.topicPartition() + " has a corrupt batch at offset " + next);
             }
             next = batch.nextOffset();
-            while (!aborted.isEmpty() && aborted.element().firstOffset() < next) {
-                aborting.add(aborted.remove().producerId());
-            }
-            if (batch.isControlBatch()) {
-                if (isAbortMarker(batch)) {
-                    aborting.remove(batch.producerId());
-                }
-            } else if (!batch.isTransactional() || !aborting.contains(batch.producerId())) {
+            if (aborted.isVisible(batch)) {
                 batches.add(new SourceBatch(batch, bytes.slice(position, batch.sizeInBytes())));
             }
             position += batch.sizeInBytes();
         }
         return new Chunk(batches, next, false);
-    }
-
-    private static boolean isAbortMarker(RecordBatch marker) {
-        Iterator<Record> records = marker.iterator();
-        return records.hasNext() && ControlRecordType.parse(records.next().key()) == ControlRecordType.ABORT;
     }
 }

@@ -1,5 +1,6 @@
 package io.highwater.cli.verify;
 
+import io.highwater.cli.client.AbortedTransactions;
 import io.highwater.broker.boot.Reason;
 import io.highwater.storage.codec.Codecs;
 import io.highwater.storage.producer.TransactionMarker;
@@ -38,9 +39,7 @@ final class ReplicaCursor implements AutoCloseable {
     private final ReplicaSource source;
     private final IsolationLevel isolation;
     private final BufferSupplier buffers = BufferSupplier.create();
-    private final Queue<AbortedTransaction> aborted =
-            new PriorityQueue<>(Comparator.comparingLong(AbortedTransaction::firstOffset));
-    private final Set<Long> abortingProducers = new HashSet<>();
+    private AbortedTransactions aborted = new AbortedTransactions(new FetchResponseData.PartitionData());
     private Iterator<? extends RecordBatch> batches = Collections.emptyIterator();
     private CloseableIterator<Record> records = CloseableIterator.wrap(Collections.emptyIterator());
     private @Nullable Record current;
@@ -116,21 +115,11 @@ final class ReplicaCursor implements AutoCloseable {
             fetchOffset = batch.nextOffset();
             fetchesWithoutProgress = 0;
         }
-        if (isolation == IsolationLevel.READ_UNCOMMITTED || isCommittedData(batch)) {
+        if (isolation == IsolationLevel.READ_UNCOMMITTED || aborted.isVisible(batch)) {
             records.close();
             Codecs.requireForRecords(batch);
             records = batch.streamingIterator(buffers);
         }
-    }
-
-    private boolean isCommittedData(RecordBatch batch) {
-        while (!aborted.isEmpty() && aborted.element().firstOffset() <= batch.lastOffset()) {
-            abortingProducers.add(aborted.remove().producerId());
-        }
-        if (TransactionMarker.isAbort(batch)) {
-            abortingProducers.remove(batch.producerId());
-        }
-        return !batch.isControlBatch() && !(batch.isTransactional() && abortingProducers.contains(batch.producerId()));
     }
 
     private void fetch() throws IOException {
@@ -157,9 +146,7 @@ final class ReplicaCursor implements AutoCloseable {
         if (endOffset == END) {
             endOffset = isolation == IsolationLevel.READ_COMMITTED ? data.lastStableOffset() : data.highWatermark();
         }
-        abortingProducers.clear();
-        aborted.clear();
-        aborted.addAll(Objects.requireNonNullElse(data.abortedTransactions(), List.of()));
+        aborted = new AbortedTransactions(data);
         batches = FetchResponse.recordsOrFail(data).batches().iterator();
     }
 
