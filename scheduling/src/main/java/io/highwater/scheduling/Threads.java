@@ -1,5 +1,6 @@
 package io.highwater.scheduling;
 
+import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -28,6 +29,19 @@ public final class Threads {
         Thread thread = create(name, task);
         thread.start();
         return thread;
+    }
+
+    /**
+     * Runs each task on a new virtual thread. The caller limits their number. Such a task may wait for other threads and
+     * for the network, but not for a disk or a name server: that would hold one of the few real threads, which all
+     * virtual threads of the JVM share.
+     */
+    public static Executor virtual(String name) {
+        ThreadFactory threads = Thread.ofVirtual()
+                .name(name)
+                .uncaughtExceptionHandler(FatalErrors::onUncaught)
+                .factory();
+        return task -> threads.newThread(task).start();
     }
 
     /**

@@ -1,5 +1,7 @@
 package io.highwater.console.why;
 
+import java.util.concurrent.CompletableFuture;
+import io.highwater.scheduling.Threads;
 import io.highwater.broker.config.TopicSettings;
 import io.highwater.broker.observe.status.BrokerStatus;
 import io.highwater.broker.observe.status.Peers;
@@ -35,10 +37,13 @@ public record Inquiry(
         Executor merging,
         Predicate<String> dependsOnClient) {
 
+    private static final Executor WAITING = Threads.virtual("highwater-why");
+
     /** What is wrong in the cluster. */
     public CompletionStage<WhyReport> cluster() {
         InquiryRun run = new InquiryRun(this, InquiryRun.Scope.CLUSTER, null, () -> false);
-        return run.start().thenApply(evidence -> finished(ClusterDiagnosis.of(evidence), evidence, run));
+        return CompletableFuture.supplyAsync(run::collect, WAITING)
+                .thenApplyAsync(evidence -> finished(ClusterDiagnosis.of(evidence), evidence, run), merging);
     }
 
     /** Why a group rebalances or stands still; null if there is no such group. */
@@ -57,10 +62,10 @@ public record Inquiry(
 
     private CompletionStage<@Nullable WhyReport> ask(
             InquiryRun run, Function<Evidence, @Nullable WhyReport> diagnosis) {
-        return run.start().thenApply(evidence -> {
+        return CompletableFuture.supplyAsync(run::collect, WAITING).thenApplyAsync(evidence -> {
             WhyReport report = diagnosis.apply(evidence);
             return report == null ? null : finished(report, evidence, run);
-        });
+        }, merging);
     }
 
     private WhyReport finished(WhyReport report, Evidence evidence, InquiryRun run) {

@@ -48,8 +48,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Collects the {@link Evidence} for one answer. It asks all brokers about themselves and their groups, then the replicas
- * of the partitions in question, and the transaction coordinators if a transaction is open. Its fields change on the
- * inquiry's thread.
+ * of the partitions in question, and the transaction coordinators if a transaction is open. It waits for their answers,
+ * on one virtual thread.
  */
 final class InquiryRun {
     /** The coordinator here may be too busy to answer. */
@@ -108,19 +108,19 @@ final class InquiryRun {
         return startedMs;
     }
 
-    CompletionStage<Evidence> start() {
+    Evidence collect() {
         CompletionStage<QuorumState> quorum = inquiry.quorum().get();
-        return ask(Set.of(self), id -> firstQuestion(), this::onFacts)
-                .thenCompose(done -> ask(others(), id -> firstQuestion(), this::onFacts))
-                .thenCompose(
-                        done -> askReplicas(partitionsInQuestion(), groups(), scope == Scope.CLUSTER ? 1 : MAX_ROUNDS))
-                .thenCompose(done -> ask(
-                        isTransactionOpen() ? allBrokers() : Set.of(),
-                        id -> InspectionRequest.openTransactions(),
-                        (id, answer) -> transactions.addAll(answer.transactions())))
-                .thenCompose(done -> askReplicas(withUnknownTransaction(), List.of(), 1))
-                .thenCompose(done -> latest(quorum))
-                .thenApplyAsync(this::evidence, inquiry.merging());
+        ask(Set.of(self), id -> firstQuestion(), this::onFacts);
+        ask(others(), id -> firstQuestion(), this::onFacts);
+        askReplicas(partitionsInQuestion(), groups(), scope == Scope.CLUSTER ? 1 : MAX_ROUNDS);
+        if (isTransactionOpen()) {
+            ask(
+                    allBrokers(),
+                    id -> InspectionRequest.openTransactions(),
+                    (id, answer) -> transactions.addAll(answer.transactions()));
+        }
+        askReplicas(withUnknownTransaction(), List.of(), 1);
+        return evidence(latest(quorum).toCompletableFuture().join());
     }
 
     /** If brokers were slow to answer, a controller that was missing at first may be there by now. */
@@ -195,7 +195,7 @@ final class InquiryRun {
     }
 
     /** Leaders say how far their partitions are. Any replica may have a consumer. */
-    private CompletionStage<?> askReplicas(
+    private void askReplicas(
             Collection<PartitionName> partitions, List<GroupDetails> groups, int rounds) {
         Map<Integer, List<PartitionName>> led = new HashMap<>();
         List<PartitionName> later = new ArrayList<>();
@@ -220,7 +220,7 @@ final class InquiryRun {
         });
         Set<Integer> brokers = new TreeSet<>(led.keySet());
         brokers.addAll(watched.keySet());
-        return ask(
+        ask(
                         brokers,
                         id -> {
                             InspectionRequest states = InspectionRequest.replicas(led.getOrDefault(id, List.of()));
@@ -230,10 +230,10 @@ final class InquiryRun {
                                     ? states
                                     : states.with(new NodeQuery(false, false, names, false, wantsOutlines));
                         },
-                        (id, answer) -> onReplicas(id, led.getOrDefault(id, List.of()), answer))
-                .thenCompose(done -> later.isEmpty()
-                        ? CompletableFuture.completedFuture(null)
-                        : askReplicas(later, List.of(), rounds - 1).thenRun(() -> {}));
+                        (id, answer) -> onReplicas(id, led.getOrDefault(id, List.of()), answer));
+        if (!later.isEmpty()) {
+            askReplicas(later, List.of(), rounds - 1);
+        }
     }
 
     private Set<PartitionName> partitionsInQuestion() {
@@ -351,39 +351,37 @@ final class InquiryRun {
                 || leaders.values().stream().anyMatch(state -> state.lastStableOffset() < state.highWatermark());
     }
 
-    /** A broker that was silent is not waited for again. */
-    private CompletionStage<?> ask(
+    /** Asks all at the same time. A broker that was silent is not waited for again. */
+    private void ask(
             Set<Integer> brokers,
             Function<Integer, InspectionRequest> request,
             BiConsumer<Integer, InspectionResponse> onAnswer) {
         if (isAbandoned.getAsBoolean()) {
-            return CompletableFuture.failedFuture(new CancellationException("nobody waits for the answer"));
+            throw new CancellationException("nobody waits for the answer");
         }
-        List<CompletableFuture<?>> asked = new ArrayList<>();
-        for (int id :
-                brokers.stream().filter(each -> !unanswered.containsKey(each)).toList()) {
-            asked.add(ask(id, request.apply(id))
-                    .thenAcceptAsync(
-                            answer -> {
-                                if (answer == null) {
-                                    onSilence(id);
-                                } else {
-                                    onAnswer.accept(id, answer);
-                                }
-                            },
-                            inquiry.merging())
-                    .toCompletableFuture());
+        Map<Integer, CompletableFuture<@Nullable InspectionResponse>> asked = new TreeMap<>();
+        for (int id : brokers) {
+            if (!unanswered.containsKey(id)) {
+                asked.put(id, ask(id, request.apply(id)));
+            }
         }
-        return CompletableFuture.allOf(asked.toArray(new CompletableFuture<?>[0]))
-                .thenRunAsync(() -> {}, inquiry.merging());
+        asked.forEach((id, pending) -> {
+            InspectionResponse answer = pending.join();
+            if (answer == null) {
+                onSilence(id);
+            } else {
+                onAnswer.accept(id, answer);
+            }
+        });
     }
 
-    private CompletionStage<@Nullable InspectionResponse> ask(int id, InspectionRequest request) {
+    private CompletableFuture<@Nullable InspectionResponse> ask(int id, InspectionRequest request) {
         long passedMs = Math.max(0, inquiry.wallClockMs().getAsLong() - startedMs);
         long waitMs = Math.max(MIN_WAIT_MS, MAX_WAIT_MS - passedMs);
         CompletableFuture<@Nullable InspectionResponse> answer = new CompletableFuture<>();
         if (id == self) {
-            var unused = inquiry.self().answer(request).thenAccept(answer::complete);
+            // This answer may read a log, which a virtual thread must not do.
+            inquiry.merging().execute(() -> inquiry.self().answer(request).thenAccept(answer::complete));
             return inquiry.self().clock().completeOnTimeout(answer, null, Math.min(waitMs, OWN_TIMEOUT_MS));
         }
         BrokerView broker = image.broker(id);
