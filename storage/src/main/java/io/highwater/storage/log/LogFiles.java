@@ -58,10 +58,21 @@ final class LogFiles {
     void delete(List<Segment> segments, List<Path> renamedBefore, LogSettings settings) throws IOException {
         List<Path> files = new ArrayList<>(renamedBefore);
         for (Segment segment : segments) {
-            files.addAll(segment.renameToDeleted(false));
-            segment.limitReadersTo(settings.retention().fileDeleteDelayMs());
-            segment.close();
+            files.addAll(renameToDeleted(segment, settings));
         }
+        deleteLater(files, settings);
+    }
+
+    /** The first half of {@link #delete}. Returns the new names. */
+    List<Path> renameToDeleted(Segment segment, LogSettings settings) throws IOException {
+        List<Path> files = segment.renameToDeleted(false);
+        segment.limitReadersTo(settings.retention().fileDeleteDelayMs());
+        segment.close();
+        return files;
+    }
+
+    /** The second half of {@link #delete}. */
+    void deleteLater(List<Path> files, LogSettings settings) {
         if (files.isEmpty()) {
             return;
         }

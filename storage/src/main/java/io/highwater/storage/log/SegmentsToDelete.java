@@ -23,6 +23,9 @@ final class SegmentsToDelete {
     /** The files of a deleted segment stay open for its readers, and a compaction reads all segments of a log. */
     static final int MAX_KEPT_OPEN = 16;
 
+    /** Renamed files are deleted together, because a task for each segment costs more than its deletion. */
+    private static final int FILES_PER_TASK = 1_000;
+
     private static final Logger log = LoggerFactory.getLogger(SegmentsToDelete.class);
 
     private final LogState state;
@@ -33,6 +36,9 @@ final class SegmentsToDelete {
 
     /** Segments that had readers when they were deleted. Guarded by this. */
     private final List<Segment> keptOpen = new ArrayList<>();
+
+    /** Renamed files whose deletion is not scheduled yet. Guarded by this. */
+    private final List<Path> renamed = new ArrayList<>();
 
     /**
      * @param replacements the compacted segments, whose files still have the suffix {@code .cleaned}; none after
@@ -83,13 +89,26 @@ final class SegmentsToDelete {
 
     /** Deletes the files, in the order in which the segments were removed. */
     synchronized void deleteFiles() throws IOException {
-        for (Removal next = removals.poll(); next != null; next = removals.poll()) {
-            delete(next);
+        try {
+            for (Removal next = removals.poll(); next != null; next = removals.poll()) {
+                delete(next);
+            }
+        } finally {
+            deleteRenamedLater();
         }
     }
 
     /** The same, but stops when {@link #MAX_KEPT_OPEN} deleted segments have readers. Open files free no space anyway. */
     synchronized void deleteFilesWithinLimit() throws IOException {
+        try {
+            deleteWithinLimit();
+        } finally {
+            deleteRenamedLater();
+        }
+        state.checks.noteSizes();
+    }
+
+    private void deleteWithinLimit() throws IOException {
         keptOpen.removeIf(segment -> !segment.hasReaders());
         while (keptOpen.size() < MAX_KEPT_OPEN) {
             Removal next = removals.poll();
@@ -110,7 +129,6 @@ final class SegmentsToDelete {
             }
             next.segments.stream().filter(Segment::hasReaders).forEach(keptOpen::add);
         }
-        state.checks.noteSizes();
     }
 
     private void delete(Removal removal) throws IOException {
@@ -123,7 +141,7 @@ final class SegmentsToDelete {
                     keepAside(removal.segments.get(0));
                 }
                 forgetSizes(removal.segments);
-                deleteFiles(removal.segments.get(0), true);
+                rename(removal.segments.get(0), true);
             } catch (IOException e) {
                 removals.addFirst(removal); // or the next start would find it, with a gap behind it
                 throw e;
@@ -148,7 +166,7 @@ final class SegmentsToDelete {
             replacements.get(i).renameSuffix(SegmentFiles.CLEANED, SegmentFiles.SWAP);
         }
         for (Segment segment : old) {
-            deleteFiles(segment, segment.baseOffset() != replacements.get(0).baseOffset());
+            rename(segment, segment.baseOffset() != replacements.get(0).baseOffset());
         }
         for (Segment replacement : replacements) {
             replacement.renameSuffix(SegmentFiles.SWAP, "");
@@ -161,13 +179,28 @@ final class SegmentsToDelete {
     }
 
     /** Deletes a segment's files and, if asked to, its snapshot of producers. */
-    void deleteFiles(Segment segment, boolean withSnapshot) throws IOException {
-        List<Path> snapshots = new ArrayList<>();
+    synchronized void deleteFiles(Segment segment, boolean withSnapshot) throws IOException {
+        try {
+            rename(segment, withSnapshot);
+        } finally {
+            deleteRenamedLater();
+        }
+    }
+
+    private void rename(Segment segment, boolean withSnapshot) throws IOException {
         Path snapshot = withSnapshot ? state.producers.detachSnapshot(segment.baseOffset()) : null;
         if (snapshot != null) {
-            snapshots.add(snapshot);
+            renamed.add(snapshot);
         }
-        state.files.delete(List.of(segment), snapshots, state.settings);
+        renamed.addAll(state.files.renameToDeleted(segment, state.settings));
+        if (renamed.size() >= FILES_PER_TASK) {
+            deleteRenamedLater();
+        }
+    }
+
+    private void deleteRenamedLater() {
+        state.files.deleteLater(List.copyOf(renamed), state.settings);
+        renamed.clear();
     }
 
     /** Closes them without deleting: either the whole directory is deleted, or the next start cleans up. */
