@@ -84,8 +84,10 @@ class LeaksIT {
                     });
             TableSizes atEnd = sizesOf(brokers);
             assertThat(atEnd.names()).containsAll(BOUNDED.keySet());
-            BOUNDED.forEach((table, limit) ->
-                    assertThat(atEnd.of(table).entriesOfLargest()).as(table).isLessThanOrEqualTo(limit));
+            // The history is still empty after a quick run.
+            BOUNDED.forEach((table, limit) -> assertThat(atEnd.of(table).entriesOfLargest())
+                    .as(table)
+                    .isBetween(table.startsWith("History.") ? 0 : 1, limit));
         }
     }
 
