@@ -37,7 +37,7 @@ class FirstStartTest {
     /** Not in the published jar, or only there for these tests. */
     private static final Pattern UNPUBLISHED = Pattern.compile("epoll|boringssl|otlp|exposition-formats");
 
-    /** The lists are from Java 17 on Linux, so the JDK's classes are not compared. */
+    /** The lists are from one JDK on Linux, so the JDK's classes are not compared. */
     private static final Predicate<String> OF_JDK =
             Pattern.compile("^(javax?|jdk|sun|com.sun)[.]").asPredicate();
 

@@ -1,24 +1,16 @@
 package io.highwater.cli.verify;
 
-import io.highwater.cli.client.AbortedTransactions;
 import io.highwater.broker.boot.Reason;
+import io.highwater.cli.client.AbortedTransactions;
 import io.highwater.storage.codec.Codecs;
-import io.highwater.storage.producer.TransactionMarker;
 import java.io.IOException;
 import java.util.Collections;
-import java.util.Comparator;
-import java.util.HashSet;
 import java.util.Iterator;
-import java.util.List;
 import java.util.Objects;
-import java.util.PriorityQueue;
-import java.util.Queue;
-import java.util.Set;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.message.FetchResponseData;
-import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;

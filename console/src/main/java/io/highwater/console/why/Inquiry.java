@@ -1,15 +1,15 @@
 package io.highwater.console.why;
 
-import java.util.concurrent.CompletableFuture;
-import io.highwater.scheduling.Threads;
 import io.highwater.broker.config.TopicSettings;
 import io.highwater.broker.observe.status.BrokerStatus;
 import io.highwater.broker.observe.status.Peers;
 import io.highwater.console.view.Coverage;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.QuorumState;
+import io.highwater.scheduling.Threads;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
@@ -62,10 +62,13 @@ public record Inquiry(
 
     private CompletionStage<@Nullable WhyReport> ask(
             InquiryRun run, Function<Evidence, @Nullable WhyReport> diagnosis) {
-        return CompletableFuture.supplyAsync(run::collect, WAITING).thenApplyAsync(evidence -> {
-            WhyReport report = diagnosis.apply(evidence);
-            return report == null ? null : finished(report, evidence, run);
-        }, merging);
+        return CompletableFuture.supplyAsync(run::collect, WAITING)
+                .thenApplyAsync(
+                        evidence -> {
+                            WhyReport report = diagnosis.apply(evidence);
+                            return report == null ? null : finished(report, evidence, run);
+                        },
+                        merging);
     }
 
     private WhyReport finished(WhyReport report, Evidence evidence, InquiryRun run) {

@@ -195,8 +195,7 @@ final class InquiryRun {
     }
 
     /** Leaders say how far their partitions are. Any replica may have a consumer. */
-    private void askReplicas(
-            Collection<PartitionName> partitions, List<GroupDetails> groups, int rounds) {
+    private void askReplicas(Collection<PartitionName> partitions, List<GroupDetails> groups, int rounds) {
         Map<Integer, List<PartitionName>> led = new HashMap<>();
         List<PartitionName> later = new ArrayList<>();
         for (PartitionName each : partitions) {
@@ -221,16 +220,16 @@ final class InquiryRun {
         Set<Integer> brokers = new TreeSet<>(led.keySet());
         brokers.addAll(watched.keySet());
         ask(
-                        brokers,
-                        id -> {
-                            InspectionRequest states = InspectionRequest.replicas(led.getOrDefault(id, List.of()));
-                            List<PartitionName> names = watched.getOrDefault(id, List.of());
-                            boolean wantsOutlines = scope == Scope.TOPIC || scope == Scope.GROUP;
-                            return names.isEmpty() && !wantsOutlines
-                                    ? states
-                                    : states.with(new NodeQuery(false, false, names, false, wantsOutlines));
-                        },
-                        (id, answer) -> onReplicas(id, led.getOrDefault(id, List.of()), answer));
+                brokers,
+                id -> {
+                    InspectionRequest states = InspectionRequest.replicas(led.getOrDefault(id, List.of()));
+                    List<PartitionName> names = watched.getOrDefault(id, List.of());
+                    boolean wantsOutlines = scope == Scope.TOPIC || scope == Scope.GROUP;
+                    return names.isEmpty() && !wantsOutlines
+                            ? states
+                            : states.with(new NodeQuery(false, false, names, false, wantsOutlines));
+                },
+                (id, answer) -> onReplicas(id, led.getOrDefault(id, List.of()), answer));
         if (!later.isEmpty()) {
             askReplicas(later, List.of(), rounds - 1);
         }
@@ -378,17 +377,25 @@ final class InquiryRun {
     private CompletableFuture<@Nullable InspectionResponse> ask(int id, InspectionRequest request) {
         long passedMs = Math.max(0, inquiry.wallClockMs().getAsLong() - startedMs);
         long waitMs = Math.max(MIN_WAIT_MS, MAX_WAIT_MS - passedMs);
-        CompletableFuture<@Nullable InspectionResponse> answer = new CompletableFuture<>();
         if (id == self) {
-            // This answer may read a log, which a virtual thread must not do.
-            inquiry.merging().execute(() -> inquiry.self().answer(request).thenAccept(answer::complete));
-            return inquiry.self().clock().completeOnTimeout(answer, null, Math.min(waitMs, OWN_TIMEOUT_MS));
+            // This answer may read a log, which a virtual thread must not do. Its time counts from its turn.
+            long ownWaitMs = Math.min(waitMs, OWN_TIMEOUT_MS);
+            CompletionStage<@Nullable InspectionResponse> answer = CompletableFuture.completedFuture(request)
+                    .thenComposeAsync(own -> within(ownWaitMs, inquiry.self().answer(own)), inquiry.merging());
+            return within(MAX_WAIT_MS + ownWaitMs, answer); // a node that stops gives it no turn
         }
         BrokerView broker = image.broker(id);
         if (broker == null || !broker.endpoints().containsKey(BrokerConfig.HTTP_LISTENER)) {
             return CompletableFuture.completedFuture(null);
         }
-        var unused = inquiry.peers().askPatiently(broker, request).thenAccept(answer::complete);
+        return within(waitMs, inquiry.peers().askPatiently(broker, request));
+    }
+
+    /** Null if it is late or fails. */
+    private CompletableFuture<@Nullable InspectionResponse> within(
+            long waitMs, CompletionStage<? extends @Nullable InspectionResponse> pending) {
+        CompletableFuture<@Nullable InspectionResponse> answer = new CompletableFuture<>();
+        var unused = pending.thenAccept(answer::complete);
         return inquiry.self().clock().completeOnTimeout(answer, null, waitMs);
     }
 

@@ -26,6 +26,9 @@ final class SegmentsToDelete {
     /** Renamed files are deleted together, because a task for each segment costs more than its deletion. */
     private static final int FILES_PER_TASK = 1_000;
 
+    /** A log that closes waits for such a task, and large files take long to delete. */
+    private static final long BYTES_PER_TASK = 256 << 20;
+
     private static final Logger log = LoggerFactory.getLogger(SegmentsToDelete.class);
 
     private final LogState state;
@@ -39,6 +42,8 @@ final class SegmentsToDelete {
 
     /** Renamed files whose deletion is not scheduled yet. Guarded by this. */
     private final List<Path> renamed = new ArrayList<>();
+
+    private long renamedBytes;
 
     /**
      * @param replacements the compacted segments, whose files still have the suffix {@code .cleaned}; none after
@@ -193,7 +198,8 @@ final class SegmentsToDelete {
             renamed.add(snapshot);
         }
         renamed.addAll(state.files.renameToDeleted(segment, state.settings));
-        if (renamed.size() >= FILES_PER_TASK) {
+        renamedBytes += segment.sizeBytes();
+        if (renamed.size() >= FILES_PER_TASK || renamedBytes >= BYTES_PER_TASK) {
             deleteRenamedLater();
         }
     }
@@ -201,6 +207,7 @@ final class SegmentsToDelete {
     private void deleteRenamedLater() {
         state.files.deleteLater(List.copyOf(renamed), state.settings);
         renamed.clear();
+        renamedBytes = 0;
     }
 
     /** Closes them without deleting: either the whole directory is deleted, or the next start cleans up. */

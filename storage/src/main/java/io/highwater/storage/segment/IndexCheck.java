@@ -59,8 +59,12 @@ public final class IndexCheck {
     private boolean showsLostBatches() throws IOException {
         OffsetIndex offsets =
                 new OffsetIndex(segment.indexes().offsets().file()::path, segment.baseOffset(), new MappingArena());
-        long lastIndexed = offsets.entries() == 0 ? -1 : offsets.lastOffset();
-        offsets.file().close();
+        long lastIndexed;
+        try {
+            lastIndexed = offsets.entries() == 0 ? -1 : offsets.lastOffset();
+        } finally {
+            offsets.file().close();
+        }
         int end = segment.sizeBytes();
         return lastIndexed >= segment.baseOffset()
                 && lastIndexed < endOffset
