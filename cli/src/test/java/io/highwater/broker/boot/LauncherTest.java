@@ -173,6 +173,16 @@ class LauncherTest {
                         + " install one, or set JAVA_HOME to one");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "java version \"1.8.0_402\", java is version 8",
+        "shim: no JDK is selected, prints no version: shim: no JDK is selected"
+    })
+    void theSentenceSaysWhatJavaHasPrinted(String printed, String said) throws Exception {
+        assertThat(bash(asJava(25) + "about_java() { echo '" + printed + "'; }; java=java; (flags start) || true"))
+                .contains(said);
+    }
+
     private static String asJava(int version) {
         return "echo 1 > built; dist=$PWD; export HIGHWATER_HEAP=1g; about_java() { echo 'JAVA_VERSION=\"" + version
                 + "\"'; }; ";
