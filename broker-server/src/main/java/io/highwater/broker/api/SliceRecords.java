@@ -22,7 +22,9 @@ public final class SliceRecords {
         LeasedRecords records = plaintext && slice.prefersFileRegion() && sizeBytes >= LogSlice.FILE_REGION_MIN_BYTES
                 ? LeasedRecords.file(slice.channel(), (long) slice.position() + from, sizeBytes, slice::release)
                 : LeasedRecords.mapped(slice.view().slice(from, sizeBytes), slice::release);
-        records.unlessTruncated(slice::isTruncated).overdueWhen(slice::isOverdue);
+        records.unlessTruncated(slice::isTruncated)
+                .overdueWhen(slice::isOverdue)
+                .wantedBackWhen(slice::holdsUpOthers);
         return plaintext ? records : records.evictable(new SlicePages(slice, from, onReader));
     }
 

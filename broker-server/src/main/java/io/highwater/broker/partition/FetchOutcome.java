@@ -56,6 +56,22 @@ public record FetchOutcome(
                 -1);
     }
 
+    /** Releases the slice, and returns the same watermarks without it. */
+    public FetchOutcome withoutRecords() {
+        slice.release();
+        LogSlice none = LogSlice.empty(slice.fetchOffset(), -1, -1);
+        return new FetchOutcome(
+                error,
+                highWatermark,
+                lastStableOffset,
+                logStartOffset,
+                none,
+                aborted == null ? null : List.of(),
+                diverging,
+                preferredReplica,
+                damageEndOffset);
+    }
+
     FetchOutcome withDiverging(EpochEnd end) {
         return new FetchOutcome(
                 error, highWatermark, lastStableOffset, logStartOffset, slice, aborted, end, NO_OTHER, -1);

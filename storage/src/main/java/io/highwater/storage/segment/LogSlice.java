@@ -18,6 +18,9 @@ public final class LogSlice {
     /** From this size on, sending a region of the file costs less CPU than sending the mapped bytes. */
     public static final int FILE_REGION_MIN_BYTES = 256 << 10;
 
+    /** See {@link #holdForResponse}. */
+    public static final int ALWAYS = -1;
+
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0).asReadOnlyBuffer();
 
     private final @Nullable Segment segment;
@@ -34,6 +37,9 @@ public final class LogSlice {
     private final long loadedAt;
 
     private final AtomicBoolean released = new AtomicBoolean();
+
+    /** Set before the slice is shared. */
+    private boolean isHeld;
 
     /** Loads the bytes. Takes a lease and a pin of its own, for a caller that has both. */
     static LogSlice in(Segment segment, long fetchOffset, int position, int sizeBytes) throws IOException {
@@ -129,6 +135,22 @@ public final class LogSlice {
         return segment != null && segment.areReadersOverdue();
     }
 
+    /**
+     * Asks whether a response may keep this slice until its client has read it. If not, too many segments are kept open
+     * in that way, and the caller releases the slice.
+     *
+     * @param ofResponse how many slices the response has already; {@link #ALWAYS} if it must not be refused
+     */
+    public boolean holdForResponse(int ofResponse) {
+        isHeld = segment != null && segment.handles().hold(ofResponse);
+        return isHeld || segment == null;
+    }
+
+    /** Whether it is held for a response, while other responses get hardly any room. */
+    public boolean holdsUpOthers() {
+        return isHeld && inFile(segment).shape().cache().held().areShort();
+    }
+
     /** Whether the slice is so large that a file region is cheaper to send. */
     public boolean prefersFileRegion() {
         return segment != null && sizeBytes >= FILE_REGION_MIN_BYTES;
@@ -178,6 +200,9 @@ public final class LogSlice {
         if (releaseRemote != null) {
             releaseRemote.run();
         } else {
+            if (isHeld) {
+                inFile(segment).handles().endHold();
+            }
             inFile(segment).handles().unpin();
             inFile(segment).release();
         }

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The segments of a broker whose files are open or mapped. If they have too many files or mappings, some are closed.
- * One that is being read or written is never closed, so each such user may exceed the limit by one. Any thread.
+ * One that is being read or written is never closed, so each such thread may exceed the limit by one.
+ * Responses that wait for their clients have a lower limit, {@link HeldSegments}. Any thread.
  *
  * <p>The segment to close is chosen at random. Producers and fetches visit their partitions in turn, so the one that
  * was used least recently is needed next: with one partition too many, each use would have to open a segment.
@@ -31,6 +32,7 @@ public final class OpenSegments {
     private final int ownFiles;
     private final int maxMappings;
     private final PageCacheClock clock;
+    private final HeldSegments held;
 
     // Guarded by this, which is taken after the lock of a member.
     private final List<Entry> open = new ArrayList<>();
@@ -70,6 +72,7 @@ public final class OpenSegments {
         this.ownFiles = files;
         this.maxMappings = maxMappings;
         this.clock = clock;
+        this.held = new HeldSegments(files);
     }
 
     /** From now on, it may use so many more files. The lender takes no lock, and calls {@link #shrink} to get them back. */
@@ -80,6 +83,10 @@ public final class OpenSegments {
     /** The open files beyond its own. */
     synchronized int borrowedFiles() {
         return Math.max(0, files - ownFiles);
+    }
+
+    HeldSegments held() {
+        return held;
     }
 
     /** Tells which of their pages count as cached. */

@@ -25,6 +25,11 @@ final class SegmentHandles {
     private boolean isTxnIndexCounted;
     private int retiredMappings;
 
+    /** The pins of responses, and what the segment counts for among the {@link HeldSegments} while it has any. */
+    private int holds;
+
+    private int heldWeight;
+
     /** Null while it is closed: a broker may have millions of closed segments. */
     private OpenSegments.@Nullable Entry entry;
 
@@ -140,6 +145,25 @@ final class SegmentHandles {
             entry = new OpenSegments.Entry(this);
         }
         cache.put(entry, isTxnIndexCounted ? 2 : 1, OpenSegments.MAPPINGS_PER_SEGMENT + retiredMappings);
+    }
+
+    /** Lets a response keep the caller's pin, if there is room; see {@link HeldSegments#take}. */
+    synchronized boolean hold(int ofResponse) {
+        if (holds == 0) {
+            int ofMappings = 1 + Math.ceilDiv(retiredMappings, OpenSegments.MAPPINGS_PER_SEGMENT);
+            heldWeight = Math.max(isTxnIndexCounted ? 2 : 1, ofMappings);
+            if (!cache.held().take(heldWeight, ofResponse)) {
+                return false;
+            }
+        }
+        holds++;
+        return true;
+    }
+
+    synchronized void endHold() {
+        if (--holds == 0) {
+            cache.held().release(heldWeight);
+        }
     }
 
     /** Takes a pin, unless the files are closed. */

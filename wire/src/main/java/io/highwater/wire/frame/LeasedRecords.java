@@ -31,6 +31,7 @@ public final class LeasedRecords implements BaseRecords {
     private BooleanSupplier isTruncated = () -> false;
 
     private BooleanSupplier isOverdue = () -> false;
+    private BooleanSupplier holdsUpOthers = () -> false;
     private @Nullable Pages pages;
 
     /** The memory behind a view of a mapped file, which the system may take away while a response waits. */
@@ -88,6 +89,16 @@ public final class LeasedRecords implements BaseRecords {
 
     boolean isOverdue() {
         return isTruncated.getAsBoolean() || isOverdue.getAsBoolean();
+    }
+
+    /** While the condition holds, only a client that reads may keep them. Call it before they are shared. */
+    public LeasedRecords wantedBackWhen(BooleanSupplier condition) {
+        holdsUpOthers = condition;
+        return this;
+    }
+
+    boolean isWantedBack() {
+        return holdsUpOthers.getAsBoolean();
     }
 
     boolean isReleased() {

@@ -31,4 +31,11 @@ public final class UnsentRecords {
     public boolean areOverdue() {
         return leases.stream().anyMatch(lease -> !lease.isReleased() && lease.isOverdue());
     }
+
+    /** How many of them other clients need; see {@link LeasedRecords#wantedBackWhen}. */
+    public long wantedBack() {
+        return leases.stream()
+                .filter(lease -> !lease.isReleased() && lease.isWantedBack())
+                .count();
+    }
 }

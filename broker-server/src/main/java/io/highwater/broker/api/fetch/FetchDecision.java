@@ -23,6 +23,8 @@ enum FetchDecision {
     NOTHING_TO_WAIT_FOR,
     /** It has some records, and its long search for aborted transactions would be repeated after a wait. */
     SEARCH_TIMED_OUT,
+    /** It has some records, and a wait would bring no room for more. */
+    NO_ROOM,
     /** None of the above: it waits for records, a new role, or the end of its time. */
     WAIT;
 
@@ -64,6 +66,8 @@ enum FetchDecision {
             return NOTHING_TO_WAIT_FOR;
         } else if (fetch.hasSearchTimedOut && fetch.bytesRead > 0) {
             return SEARCH_TIMED_OUT;
+        } else if (found.contains(Status.NO_ROOM) && fetch.bytesRead > 0) {
+            return NO_ROOM;
         }
         return WAIT;
     }

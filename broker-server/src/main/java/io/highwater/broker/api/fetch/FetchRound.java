@@ -9,6 +9,7 @@ import io.highwater.broker.disk.ReadSequence;
 import io.highwater.broker.partition.Isolation;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.replicas.PartitionLookup;
+import io.highwater.storage.segment.LogSlice;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -30,6 +31,7 @@ final class FetchRound implements ReadSequence.Reader<PartitionFetch> {
     private final Set<Status> statuses = EnumSet.noneOf(Status.class);
 
     private int bytesRead;
+    private int heldSlices;
     private boolean hasSearchTimedOut;
 
     /** Null unless it may have to look at many aborted transactions. */
@@ -68,7 +70,7 @@ final class FetchRound implements ReadSequence.Reader<PartitionFetch> {
     @Override
     public @Nullable DirectoryDisk diskFor(PartitionFetch one) {
         Partition partition = one.lookup().partition();
-        if (partition == null || (bytesRead > 0 && bytesLeft() == 0)) {
+        if (partition == null || (!mayExceedLimit() && bytesLeft() == 0)) {
             return null;
         }
         return one.isCold() || (search != null && one.abortSearchSteps(1) > 0) ? partition.disk() : null;
@@ -76,9 +78,25 @@ final class FetchRound implements ReadSequence.Reader<PartitionFetch> {
 
     @Override
     public void read(PartitionFetch one) {
-        one.read(bytesLeft(), bytesRead == 0);
+        one.read(bytesLeft(), mayExceedLimit());
         bytesRead += one.outcome().slice().sizeBytes();
         statuses.add(one.status());
+    }
+
+    /** See {@link LogSlice#holdForResponse}. A follower always gets one partition, because writes wait for it. */
+    boolean hold(LogSlice slice) {
+        boolean isGranted = slice.holdForResponse(fetch.isFollower() && heldSlices == 0 ? LogSlice.ALWAYS : heldSlices);
+        heldSlices++;
+        return isGranted;
+    }
+
+    /** If not, the remaining partitions get their turn in the next fetch. */
+    boolean hasRoom() {
+        return !statuses.contains(Status.NO_ROOM);
+    }
+
+    private boolean mayExceedLimit() {
+        return bytesRead == 0 && hasRoom();
     }
 
     private boolean isFarBehind() {
@@ -87,7 +105,7 @@ final class FetchRound implements ReadSequence.Reader<PartitionFetch> {
 
     private int bytesLeft() {
         hasSearchTimedOut |= search != null && search.isLate();
-        return hasSearchTimedOut ? 0 : Math.max(0, fetch.maxBytes() - bytesRead);
+        return hasSearchTimedOut || !hasRoom() ? 0 : Math.max(0, fetch.maxBytes() - bytesRead);
     }
 
     /** Releases the records that no response has taken. */

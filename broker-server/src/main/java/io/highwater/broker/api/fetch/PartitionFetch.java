@@ -25,6 +25,8 @@ final class PartitionFetch {
         RESTING,
         /** The follower is out of sync, and has used up its quota. */
         THROTTLED,
+        /** Responses that their clients have not read keep too many segments open. */
+        NO_ROOM,
         /** The records are in tiered storage, which is late or fails. */
         AWAITS_STORE,
         /** The leader is changing its log directory. */
@@ -196,11 +198,15 @@ final class PartitionFetch {
         if (local.diverging() != null) {
             return new Result(Status.DIVERGING, local);
         }
+        if (!local.slice().isEmpty() && !round.hold(local.slice())) {
+            return new Result(Status.NO_ROOM, local.withoutRecords());
+        }
         Callable<?> readAhead = partition.log().readAhead().after(local.slice(), wanted.maxBytes());
         if (readAhead != null) {
             var unused = partition.onReader(readAhead);
         }
-        return unlessRefused(isThrottled ? Status.THROTTLED : Status.READ, local);
+        Status status = round.hasRoom() ? Status.READ : Status.NO_ROOM;
+        return unlessRefused(isThrottled ? Status.THROTTLED : status, local);
     }
 
     private Result unlessRefused(Status status, FetchOutcome outcome) {

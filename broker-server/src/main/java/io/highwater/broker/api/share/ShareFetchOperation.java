@@ -41,6 +41,7 @@ final class ShareFetchOperation {
     private final CompletableFuture<Void> done = new CompletableFuture<>();
     private long records;
     private int bytes;
+    private int readsWithRecords;
     private volatile boolean mayWait = true;
     private volatile @Nullable DelayedFetch parked;
 
@@ -158,7 +159,7 @@ final class ShareFetchOperation {
             AcquireRequest rest = new AcquireRequest(
                     wanted.member(), (int) (wanted.maxRecords() - records), wanted.batchSize(), wanted.wholeBatches());
             try {
-                read.acquire(rest, maxBytes - bytes, bytes == 0, plaintext, awaitsStore || records > 0);
+                read.acquire(rest, maxBytes - bytes, readsWithRecords, plaintext, awaitsStore || records > 0);
             } catch (RuntimeException e) {
                 LOG.warn(
                         "[{}] share group {} cannot read",
@@ -172,6 +173,7 @@ final class ShareFetchOperation {
             }
             records += read.acquired().stream().mapToLong(AcquiredRange::size).sum();
             bytes += read.records().sizeInBytes();
+            readsWithRecords += read.acquired().isEmpty() ? 0 : 1;
             awaitsStore |= read.awaitsStore();
         }
     }

@@ -65,11 +65,11 @@ final class SharePartitionRead {
      * Acquires what there is at the offset of the last {@link #look}. Another member may be faster; then it gets later
      * records, or none. Waits for the disk if that offset {@link #isCold}.
      *
-     * @param minOneBatch whether to exceed {@code maxBytes} for the first batch
+     * @param earlierReads the partitions of the fetch that have records. The first may exceed {@code maxBytes} for a batch
      * @param plaintext whether the kernel can send from the file
      * @param isOptional whether the fetch has or awaits other records, so that a download can be put off
      */
-    void acquire(AcquireRequest wanted, int maxBytes, boolean minOneBatch, boolean plaintext, boolean isOptional) {
+    void acquire(AcquireRequest wanted, int maxBytes, int earlierReads, boolean plaintext, boolean isOptional) {
         Partition partition = shared.partition();
         if (fetchOffset == InFlightRecords.NONE) {
             return;
@@ -79,13 +79,16 @@ final class SharePartitionRead {
                 new FetchSpec(
                         fetchOffset,
                         Math.min(maxBytes, MAX_BYTES),
-                        minOneBatch,
+                        earlierReads == 0,
                         shared.leaderEpoch(),
                         -1,
                         settings.isolation(),
                         true,
                         null),
                 isOptional);
+        if (!outcome.slice().isEmpty() && !outcome.slice().holdForResponse(earlierReads)) {
+            outcome = outcome.withoutRecords();
+        }
         LogSlice slice = outcome.slice();
         if (slice.isEmpty()) {
             onNothingRead(outcome);
