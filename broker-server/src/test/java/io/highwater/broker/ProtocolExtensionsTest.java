@@ -16,8 +16,10 @@ import io.highwater.broker.inspection.HealthAnswer;
 import io.highwater.broker.peer.HealthFields;
 import io.highwater.broker.peer.HttpTicketField;
 import io.highwater.broker.peer.InterBrokerListenerField;
+import io.highwater.broker.peer.RemovalMarkField;
 import io.highwater.controlplane.access.NodeRights;
 import io.highwater.coordination.txn.Orphan;
+import io.highwater.replication.RemovalMark;
 import io.highwater.replication.health.HealthReport;
 import io.highwater.replication.health.Reports;
 import io.highwater.wire.frame.DamageEndField;
@@ -178,6 +180,17 @@ class ProtocolExtensionsTest {
 
         assertThat(request.unknownTaggedFields()).containsExactly(field(18_519, ""));
         assertThat(answer.unknownTaggedFields()).containsExactly(field(18_519, "0000000000000007"));
+    }
+
+    @Test
+    void theMarkOfRemovalsKeepsItsBytes() {
+        var answer = new PartitionData();
+        assertThat(RemovalMarkField.read(answer)).isNull();
+
+        answer.unknownTaggedFields().add(field(10_008, "0000000000000007 0000000000000009"));
+
+        assertThat(RemovalMarkField.read(answer)).isEqualTo(new RemovalMark(7, 9));
+        assertThat(answer.unknownTaggedFields()).containsExactly(RemovalMarkField.write(new RemovalMark(7, 9)));
     }
 
     @Test

@@ -13,6 +13,12 @@ final class FollowerProgress {
     /** A time before every limit. */
     private static final long LONG_AGO = Long.MIN_VALUE / 4;
 
+    /** Compaction waits for a follower that has advanced within this time. */
+    static final long MAX_COPY_PAUSE_MS = 5 * 60_000;
+
+    /** And for at most so long after it was last in sync, or began its log. */
+    static final long MAX_COPY_MS = 7 * 86_400_000L;
+
     private final int replicaId;
 
     /**
@@ -34,6 +40,8 @@ final class FollowerProgress {
     private long leaderEndAtPreviousFetch = UNKNOWN;
     private long previousFetchAtMs = LONG_AGO;
     private long caughtUpAtMs = LONG_AGO;
+    private long advancedAtMs = LONG_AGO;
+    private long copiesSinceMs = LONG_AGO;
     private @Nullable LagMarks lagMarks;
     private final DisconnectGrace disconnectGrace = new DisconnectGrace();
 
@@ -47,6 +55,8 @@ final class FollowerProgress {
      */
     void startUnderNewLeader(boolean inSync, long nowMs) {
         caughtUpAtMs = inSync ? nowMs : LONG_AGO;
+        advancedAtMs = nowMs;
+        copiesSinceMs = nowMs;
     }
 
     /** Called when the leader stays the same in a new epoch: offsets stay valid, times start again. */
@@ -73,6 +83,12 @@ final class FollowerProgress {
         assert caughtUpAtMs >= caughtUpBeforeMs : "a fetch increases the follower's lag";
         assert fetchOffset >= leaderEnd || caughtUpAtMs <= Math.max(caughtUpBeforeMs, previousFetchAtMs)
                 : "a follower that is behind counts as caught up now";
+        if (inMaximalSet || logEndOffset == UNKNOWN || fetchOffset < logEndOffset) {
+            copiesSinceMs = nowMs;
+        }
+        if (fetchOffset != logEndOffset || fetchOffset >= leaderEnd) {
+            advancedAtMs = nowMs;
+        }
         logStartOffset = followerLogStart;
         logEndOffset = fetchOffset;
         brokerEpoch = followerBrokerEpoch;
@@ -160,6 +176,13 @@ final class FollowerProgress {
         // again.
         boolean isAway = wasRemoved || (settings.removesEarly() && disconnectGrace.isDisconnected());
         return isCaughtUp(leaderEnd, nowMs, settings.maxLagMs()) && isEligible(membership) && !isAway;
+    }
+
+    /** Whether compaction must leave the tombstones and markers that it has not reached. */
+    boolean isAwaitedByCompaction(Membership membership, long nowMs) {
+        return membership.isActive(replicaId)
+                && nowMs - advancedAtMs <= MAX_COPY_PAUSE_MS
+                && nowMs - copiesSinceMs <= MAX_COPY_MS;
     }
 
     FollowerView view(long leaderEnd, long nowMs) {

@@ -10,12 +10,20 @@ import org.jspecify.annotations.Nullable;
  * @param highWatermark all below it is committed (exclusive); may be -1 if refused
  * @param logStartOffset log start offset; may be -1 if refused
  * @param diverging end of the follower's last epoch in the leader's log, if the two logs differ; else null
+ * @param mark null if the log was never compacted, or the leader does not tell
  */
 public record LeaderAnswer(
         @Nullable Refusal refusal,
         long highWatermark,
         long logStartOffset,
-        @Nullable EpochEnd diverging) {
+        @Nullable EpochEnd diverging,
+        @Nullable RemovalMark mark) {
+
+    /** One without a mark. */
+    public LeaderAnswer(
+            @Nullable Refusal refusal, long highWatermark, long logStartOffset, @Nullable EpochEnd diverging) {
+        this(refusal, highWatermark, logStartOffset, diverging, null);
+    }
 
     /** A refusal. */
     public static LeaderAnswer refused(Refusal refusal) {

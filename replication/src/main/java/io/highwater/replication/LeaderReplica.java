@@ -413,6 +413,21 @@ public final class LeaderReplica {
         return Math.min(logStartOffset, followers.lowestLogStart(membership));
     }
 
+    /**
+     * Compaction may remove tombstones and transaction markers only below this offset. A follower that missed one would
+     * keep a deleted key or take an aborted record for committed, so it would have to copy the log anew. The followers in
+     * sync have all that is compacted. Kafka waits for no follower.
+     */
+    public long removableBelow(long nowMs) {
+        long offset = Long.MAX_VALUE;
+        for (FollowerProgress follower : followers.all()) {
+            if (!follower.inMaximalSet() && follower.isAwaitedByCompaction(membership, nowMs)) {
+                offset = Math.min(offset, follower.logEndOffset());
+            }
+        }
+        return offset;
+    }
+
     /** All followers, in the order of the assignment. */
     public List<FollowerView> followers(long nowMs) {
         return Followers.views(List.of(followers.all()), logEndOffset, nowMs);

@@ -1,6 +1,7 @@
 package io.highwater.broker.partition;
 
 import io.highwater.replication.EpochEnd;
+import io.highwater.replication.RemovalMark;
 import io.highwater.storage.segment.AbortedTxn;
 import io.highwater.storage.segment.LogSlice;
 import java.util.List;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param diverging where the follower's log differs from this one; null if it does not
  * @param preferredReplica a better broker for this reader; {@link #NO_OTHER} if there is none
  * @param damageEndOffset if known damage has caused the error, where that ends; otherwise -1
+ * @param mark for a follower, if the log is or was compacted; else null
  */
 public record FetchOutcome(
         Errors error,
@@ -29,7 +31,8 @@ public record FetchOutcome(
         @Nullable List<AbortedTxn> aborted,
         @Nullable EpochEnd diverging,
         int preferredReplica,
-        long damageEndOffset) {
+        long damageEndOffset,
+        @Nullable RemovalMark mark) {
     /** There is no better broker. */
     public static final int NO_OTHER = -1;
 
@@ -53,7 +56,8 @@ public record FetchOutcome(
                 aborted,
                 null,
                 NO_OTHER,
-                -1);
+                -1,
+                null);
     }
 
     /** Releases the slice, and returns the same watermarks without it. */
@@ -69,16 +73,23 @@ public record FetchOutcome(
                 aborted == null ? null : List.of(),
                 diverging,
                 preferredReplica,
-                damageEndOffset);
+                damageEndOffset,
+                mark);
     }
 
     FetchOutcome withDiverging(EpochEnd end) {
         return new FetchOutcome(
-                error, highWatermark, lastStableOffset, logStartOffset, slice, aborted, end, NO_OTHER, -1);
+                error, highWatermark, lastStableOffset, logStartOffset, slice, aborted, end, NO_OTHER, -1, null);
+    }
+
+    FetchOutcome withMark(RemovalMark ofLog) {
+        return new FetchOutcome(
+                error, highWatermark, lastStableOffset, logStartOffset, slice, aborted, diverging, NO_OTHER, -1, ofLog);
     }
 
     FetchOutcome withPreferredReplica(int id) {
-        return new FetchOutcome(error, highWatermark, lastStableOffset, logStartOffset, slice, aborted, null, id, -1);
+        return new FetchOutcome(
+                error, highWatermark, lastStableOffset, logStartOffset, slice, aborted, null, id, -1, null);
     }
 
     /** Nothing, because of {@code error}. */
@@ -87,6 +98,7 @@ public record FetchOutcome(
     }
 
     static FetchOutcome refused(Errors error, long damageEndOffset) {
-        return new FetchOutcome(error, -1, -1, -1, LogSlice.empty(-1, -1, -1), null, null, NO_OTHER, damageEndOffset);
+        return new FetchOutcome(
+                error, -1, -1, -1, LogSlice.empty(-1, -1, -1), null, null, NO_OTHER, damageEndOffset, null);
     }
 }

@@ -6,9 +6,11 @@ import io.highwater.replication.FetchPosition;
 import io.highwater.replication.FollowerAction;
 import io.highwater.replication.FollowerReplica;
 import io.highwater.replication.LeaderAnswer;
+import io.highwater.replication.RemovalMark;
 import io.highwater.replication.ReplicaLog;
 import io.highwater.replication.recovery.Absence;
 import io.highwater.replication.recovery.LogExtent;
+import io.highwater.replication.recovery.MissedRemovals;
 import io.highwater.storage.log.AppendResult;
 import io.highwater.storage.log.FetchedRecords;
 import io.highwater.storage.log.LogSettings;
@@ -68,6 +70,8 @@ public final class FollowerSide {
     /** The leader epoch in which this log has last taken over its leader's log start. */
     private volatile int followedInEpoch = -1;
 
+    private final MissedRemovals removals = new MissedRemovals();
+
     /** Only fed while the topic is compacted. */
     private final Absence absence = new Absence();
 
@@ -124,7 +128,7 @@ public final class FollowerSide {
         /** Its records are corrupt, or the disk has not taken them. */
         record Refused(AppendResult result) implements Handled {}
 
-        /** It has gaps that may hide tombstones; see {@link Absence}. */
+        /** The leader may have removed tombstones that this log needs; see {@link MissedRemovals}. */
         record AwayTooLong() implements Handled {}
 
         /** Nothing was done: a disk worker has to create a file first, or to borrow the log for several. */
@@ -293,6 +297,10 @@ public final class FollowerSide {
     }
 
     private boolean wasAwayTooLong(Response response) {
+        RemovalMark mark = response.answer.mark();
+        if (mark != null) {
+            return removals.areAny(response.asked, mark, shared.damage().removedBelow());
+        }
         LogSettings.Compaction compaction = shared.settings().compaction();
         return compaction.compact()
                 && absence.refusesGaps(
@@ -312,6 +320,7 @@ public final class FollowerSide {
         FetchPosition asked = response.asked;
         long highWatermark = response.answer.highWatermark();
         fetcherLag = Math.max(0, highWatermark - shared.logEndOffset());
+        inheritRemovals(response, log); // the first batches of a refused response may have been stored
         if (result.isRefused()) {
             return Changed.only(new Handled.Refused(result));
         }
@@ -335,6 +344,22 @@ public final class FollowerSide {
         Completions left = role.onFetched(log, highWatermark, response.answer.logStartOffset(), isOnPurpose);
         boolean hasRecordsToKeep = !isOnPurpose && shared.logStartOffset() > logStart;
         return new Changed<>(new Handled.Appended(result.mustFlush(), fetcherLag == 0, hasRecordsToKeep), left);
+    }
+
+    /** Under the lock. What the leader has removed beyond the fetch offset, this log lacks too. */
+    private void inheritRemovals(Response response, PartitionLog log) {
+        long fetchOffset = response.asked.fetchOffset();
+        RemovalMark mark = response.answer.mark();
+        long inherited;
+        if (mark != null) {
+            removals.onFetched(response.asked, mark, log.damage().removedBelow());
+            inherited = mark.removedBelow() > fetchOffset ? mark.removedBelow() : 0;
+        } else {
+            removals.forget();
+            boolean mayLackAny = log.settings().compaction().compact() && response.records.hasGapsFrom(fetchOffset);
+            inherited = mayLackAny ? log.logEndOffset() : 0;
+        }
+        log.setRemovals(fetchOffset, inherited);
     }
 
     private Future<FetcherAction> conclude(Response response, Handled handled) {
@@ -493,6 +518,7 @@ public final class FollowerSide {
         Optional<PartitionLock.Loan<FollowerAction>> borrowed = lock.borrow(role -> {
             Optional<FollowerAction> step = Optional.of(decision.in(role)).filter(FollowerSide::isTruncation);
             step.ifPresent(role::beginTruncation);
+            step.ifPresent(begun -> removals.forget());
             return step;
         });
         if (borrowed.isEmpty()) {
@@ -501,6 +527,7 @@ public final class FollowerSide {
         long from = shared.logEndOffset();
         try (PartitionLock.Loan<FollowerAction> loan = borrowed.get()) {
             cut(loan.log(), loan.purpose(), asked, remoteEnd);
+            loan.log().setRemovals(loan.log().logEndOffset(), 0);
         }
         services.events()
                 .onCut(shared.topicPartition(), asked.leaderId(), borrowed.get().purpose(), from, cause);

@@ -182,6 +182,11 @@ final class LeaderRole {
         return leader == null ? null : log.producers().oldestTransaction(wallMs);
     }
 
+    /** See {@link LeaderReplica#removableBelow}. A follower waits for nobody. */
+    long removableBelow(long nowMs) {
+        return leader == null ? Long.MAX_VALUE : leader.removableBelow(nowMs);
+    }
+
     long lowWatermark() {
         return leader == null ? log.logStartOffset() : leader.lowWatermark();
     }

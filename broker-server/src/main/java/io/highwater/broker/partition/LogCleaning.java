@@ -145,6 +145,7 @@ public final class LogCleaning implements CleanableLog {
                 .toList();
         check(sources, pace);
         log.damage().allowGapsBelow(range.endOffset());
+        log.damage().noteRemovalsBelow(0); // or the next start would take this pass for one of an older release
         log.damage().store();
         try {
             return Cleaner.clean(settings, this, compaction, range, bytes -> takeTurn(pace, bytes), nowMs);
@@ -225,6 +226,18 @@ public final class LogCleaning implements CleanableLog {
     @Override
     public void check(List<SegmentLease> read) throws IOException, CleaningAbortedException {
         check(read, CleaningPace.FREE);
+    }
+
+    @Override
+    public long removableBelow() {
+        long nowMs = clock.monotonicMs();
+        return lock.ask(role -> role.asLeader().removableBelow(nowMs));
+    }
+
+    @Override
+    public void beforeRemovalsBelow(long offset) throws IOException {
+        log.damage().noteRemovalsBelow(offset);
+        log.damage().store();
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.highwater.broker.partition;
 import io.highwater.replication.EpochEnd;
 import io.highwater.replication.LeaderAnswer;
 import io.highwater.replication.Refusal;
+import io.highwater.replication.RemovalMark;
 import io.highwater.storage.codec.CodecUnavailableException;
 import io.highwater.storage.damage.Damage;
 import io.highwater.storage.damage.DamagedReadException;
@@ -50,12 +51,23 @@ public final class PartitionReads {
             return FetchOutcome.refused(error);
         }
         try {
-            return log.inOneState(view -> fetch(view, spec));
+            return spec.follower() == null ? log.inOneState(view -> fetch(view, spec)) : fetchWithMark(spec);
         } catch (IOException | KafkaStorageException e) {
             Damage known = log.damage().from(spec.fetchOffset(), Damage.Kind.RECORDS);
             return FetchOutcome.refused(
                     failed(e), known != null && known.contains(spec.fetchOffset()) ? known.endOffset() : -1);
         }
+    }
+
+    /** A compaction may run meanwhile. So what is clean is taken before the records, and what is removed after them. */
+    private FetchOutcome fetchWithMark(FetchSpec spec) throws IOException {
+        long cleanBelow = Math.max(log.firstDirtyOffset(), log.damage().removedBelow());
+        FetchOutcome outcome = log.inOneState(view -> fetch(view, spec));
+        long removedBelow = log.damage().removedBelow();
+        return outcome.error() == Errors.NONE
+                        && (removedBelow > 0 || log.settings().compaction().compact())
+                ? outcome.withMark(new RemovalMark(removedBelow, cleanBelow))
+                : outcome;
     }
 
     private FetchOutcome fetch(LogView view, FetchSpec spec) throws IOException {

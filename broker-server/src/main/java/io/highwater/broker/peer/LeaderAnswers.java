@@ -19,7 +19,8 @@ public final class LeaderAnswers {
         int epoch = data.divergingEpoch().epoch();
         EpochEnd diverging =
                 epoch < 0 ? null : new EpochEnd(epoch, data.divergingEpoch().endOffset());
-        return new LeaderAnswer(null, data.highWatermark(), data.logStartOffset(), diverging);
+        return new LeaderAnswer(
+                null, data.highWatermark(), data.logStartOffset(), diverging, RemovalMarkField.read(data));
     }
 
     public static MemoryRecords records(PartitionData data) {

@@ -3,8 +3,8 @@ package io.highwater.replication.recovery;
 import io.highwater.replication.FetchPosition;
 
 /**
- * Decides whether a replica of a compacted topic was away for too long to continue its log. A tombstone or transaction
- * marker that it lacks was committed after it last had caught up, and stays in the leader's log for at least
+ * Guesses what {@link MissedRemovals} knows, behind a leader that sends no mark, such as a Kafka. A tombstone or
+ * transaction marker that the replica lacks was committed after it last had caught up, and stays in the leader's log for
  * {@code delete.retention.ms} from then on. Later, a gap in the leader's offsets may hide one.
  *
  * <p>Outlives roles. Times are of the wall clock, because they outlive the process too. Guarded by the partition's lock.

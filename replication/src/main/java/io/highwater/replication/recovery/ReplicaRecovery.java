@@ -303,7 +303,7 @@ public final class ReplicaRecovery {
         facts.mayLackRecords = true;
     }
 
-    /** The leader has compacted what this replica lacks, and may have removed tombstones; see {@link Absence}. */
+    /** The leader has compacted what this replica lacks, and may have removed tombstones; see {@link MissedRemovals}. */
     public void onAwayTooLong() {
         if (phase instanceof Serving serving) {
             serving.wasAwayTooLong = true;

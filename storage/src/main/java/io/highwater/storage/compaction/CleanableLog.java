@@ -35,6 +35,12 @@ public interface CleanableLog {
      */
     void check(List<SegmentLease> read) throws IOException, CleaningAbortedException;
 
+    /** Tombstones and markers from this offset on must stay for now, because a replica has not reached them. */
+    long removableBelow();
+
+    /** The next {@link #replace} removes tombstones or markers below this offset. Stores that, and waits for the disk. */
+    void beforeRemovalsBelow(long offset) throws IOException;
+
     /** See {@link LogCompaction#replace}. */
     boolean replace(LogCompaction compaction, List<SegmentLease> sources, List<Segment> compacted);
 

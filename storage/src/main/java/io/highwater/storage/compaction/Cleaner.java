@@ -231,6 +231,8 @@ public final class Cleaner {
         boolean isReplaced = false;
         try {
             target.begin(group.get(0).baseOffset(), groupBytes);
+            // Only where an earlier pass has removed what they make void: a copy that begins now relies on that.
+            retention.removeOnlyBelow(Math.min(range.startOffset(), log.removableBelow()));
             for (SegmentLease source : group) {
                 transactions.addAborted(compaction.abortedTransactions(source.baseOffset(), endOf(source)));
                 retention.keepOldTombstones(source.modifiedMs() > oldTombstonesGoBeforeMs);
@@ -240,6 +242,7 @@ public final class Cleaner {
             List<Segment> compacted = target.finish(transactions.takeKept(), last.modifiedMs());
             log.check(group);
             log.check(compaction.withAbortsBehind(endOf(last)));
+            log.beforeRemovalsBelow(retention.removedBelow());
             isReplaced = log.replace(compaction, group, compacted);
         } finally {
             if (!isReplaced) {

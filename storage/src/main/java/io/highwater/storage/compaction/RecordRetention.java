@@ -19,6 +19,12 @@ final class RecordRetention extends MemoryRecords.RecordFilter {
     /** Whether tombstones stay in batches of old formats, which have no horizon of their own. */
     private boolean keepsOldTombstones;
 
+    /** Tombstones and markers stay from this offset on, however old they are. */
+    private long removableBelow;
+
+    /** Behind the last tombstone or marker that was removed; 0 if none was. */
+    private long removedBelow;
+
     /** Whether all records of the current batch are removed. */
     private boolean removesWholeBatch;
 
@@ -48,6 +54,14 @@ final class RecordRetention extends MemoryRecords.RecordFilter {
         keepsOldTombstones = keep;
     }
 
+    void removeOnlyBelow(long offset) {
+        removableBelow = offset;
+    }
+
+    long removedBelow() {
+        return removedBelow;
+    }
+
     long withoutKey() {
         return withoutKey;
     }
@@ -57,7 +71,7 @@ final class RecordRetention extends MemoryRecords.RecordFilter {
         batch.ensureValid(); // a rewritten batch gets a new checksum, which would hide the damage
         boolean superfluousMarker = batch.isControlBatch() && transactions.isSuperfluous(batch);
         removesWholeBatch = batch.isControlBatch()
-                ? superfluousMarker && batch.deleteHorizonMs().isPresent() && !isTombstoneKept(batch)
+                ? superfluousMarker && batch.deleteHorizonMs().isPresent() && removes(batch, batch.lastOffset())
                 : transactions.isAborted(batch);
         return new BatchRetentionResult(retention(batch), superfluousMarker);
     }
@@ -95,7 +109,14 @@ final class RecordRetention extends MemoryRecords.RecordFilter {
             withoutKey++;
             return false;
         }
-        return !newest.isReplaced(record) && (record.hasValue() || isTombstoneKept(batch));
+        return !newest.isReplaced(record) && (record.hasValue() || !removes(batch, record.offset()));
+    }
+
+    /** Decides about the tombstone or marker at an offset, and notes its removal. */
+    private boolean removes(RecordBatch batch, long offset) {
+        boolean isRemoved = offset < removableBelow && !isTombstoneKept(batch);
+        removedBelow = isRemoved ? offset + 1 : removedBelow;
+        return isRemoved;
     }
 
     private boolean isTombstoneKept(RecordBatch batch) {

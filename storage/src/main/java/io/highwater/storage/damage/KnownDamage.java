@@ -137,7 +137,38 @@ public final class KnownDamage {
 
     /** Raises {@link #gapsBelow}. */
     public synchronized void allowGapsBelow(long offset) {
-        now = new DamageFile(now.found(), Math.max(offset, now.gapsBelow()), now.txnIndexes(), now.sizesChecksum());
+        now = new DamageFile(
+                now.found(),
+                Math.max(offset, now.gapsBelow()),
+                now.txnIndexes(),
+                now.sizesChecksum(),
+                now.removedBelow());
+    }
+
+    /** Compaction, here or on the leader that the log was copied from, has removed tombstones or markers only below it. */
+    public long removedBelow() {
+        return Math.max(0, now.removedBelow());
+    }
+
+    /** False if only Kafka or an older release has compacted the log, or nobody. */
+    public boolean knowsRemovals() {
+        return now.removedBelow() != DamageFile.NO_MARK;
+    }
+
+    /** Raises {@link #removedBelow}. */
+    public synchronized void noteRemovalsBelow(long offset) {
+        setRemovedBelow(Math.max(offset, now.removedBelow()));
+    }
+
+    /** Lowers {@link #removedBelow}: the log has nothing from that offset on, or nothing that was compacted. */
+    public synchronized void limitRemovalsTo(long offset) {
+        setRemovedBelow(Math.min(offset, now.removedBelow()));
+    }
+
+    private void setRemovedBelow(long offset) {
+        if (offset != now.removedBelow()) {
+            now = new DamageFile(now.found(), now.gapsBelow(), now.txnIndexes(), now.sizesChecksum(), offset);
+        }
     }
 
     /** The transaction indexes as they were last noted. Nothing else shows quickly that one is lost or changed. */
@@ -147,7 +178,7 @@ public final class KnownDamage {
 
     /** Sets {@link #txnIndexes}. */
     public synchronized void expectTxnIndexes(List<TxnIndexChecksum> checksums) {
-        now = new DamageFile(now.found(), now.gapsBelow(), checksums, now.sizesChecksum());
+        now = new DamageFile(now.found(), now.gapsBelow(), checksums, now.sizesChecksum(), now.removedBelow());
     }
 
     /** The {@link SegmentSizes} as they were last noted. */
@@ -185,7 +216,7 @@ public final class KnownDamage {
     }
 
     private synchronized void expectSizes(long checksum) {
-        now = new DamageFile(now.found(), now.gapsBelow(), now.txnIndexes(), checksum);
+        now = new DamageFile(now.found(), now.gapsBelow(), now.txnIndexes(), checksum, now.removedBelow());
     }
 
     /** Whether the file is up to date. */
@@ -206,7 +237,7 @@ public final class KnownDamage {
 
     private void set(List<Damage> found) {
         if (!found.equals(now.found())) {
-            now = new DamageFile(found, now.gapsBelow(), now.txnIndexes(), now.sizesChecksum());
+            now = new DamageFile(found, now.gapsBelow(), now.txnIndexes(), now.sizesChecksum(), now.removedBelow());
         }
     }
 

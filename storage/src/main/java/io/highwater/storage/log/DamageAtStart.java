@@ -96,6 +96,9 @@ final class DamageAtStart {
             log.warn("[{}] {}; the lower offset counts", options.topicPartition(), doubt);
         }
         long firstDirty = options.firstDirtyOffset();
+        if (firstDirty > 0 && (!known.knowsRemovals() || (known.gapsBelow() > 0 && known.gapsBelow() < firstDirty))) {
+            known.noteRemovalsBelow(firstDirty); // Kafka or an older release has compacted it, and noted no removals
+        }
         if (known.gapsBelow() > 0 && known.gapsBelow() < firstDirty) {
             log.warn(
                     "[{}] cleaner-offset-checkpoint has the offset {}, but no compaction is known behind {}; the lower offset counts",

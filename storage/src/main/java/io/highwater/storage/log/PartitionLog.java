@@ -1,5 +1,6 @@
 package io.highwater.storage.log;
 
+import io.highwater.storage.damage.KnownDamage;
 import io.highwater.storage.epoch.LeaderEpoch;
 import io.highwater.storage.producer.ProducerStates;
 import java.io.IOException;
@@ -92,6 +93,24 @@ public final class PartitionLog extends SharedLog implements AutoCloseable {
     /** Adds a leader epoch that begins at the log end, even if no record is ever written in it. */
     public void startEpoch(int leaderEpoch) {
         writer.startEpoch(leaderEpoch);
+        setRemovals(logEndOffset(), 0); // an unclean election can end a copy
+    }
+
+    /**
+     * Changes {@link KnownDamage#removedBelow}, and stores it soon.
+     *
+     * @param atLeast wins over the other bound
+     */
+    public void setRemovals(long atMost, long atLeast) {
+        long before = state.damage.removedBelow();
+        if (before > Math.max(atMost, atLeast)) {
+            state.damage.limitRemovalsTo(Math.max(atMost, atLeast));
+        } else if (before < atLeast) {
+            state.damage.noteRemovalsBelow(atLeast);
+        } else {
+            return;
+        }
+        state.checks.storeSoon();
     }
 
     /** In {@link WritePreparation#run}. Rolls if that segment is the active one; returns whether it has. */

@@ -277,6 +277,16 @@ final class TestLog implements CleanableLog, BackgroundTasks {
     }
 
     @Override
+    public long removableBelow() {
+        return Long.MAX_VALUE;
+    }
+
+    @Override
+    public void beforeRemovalsBelow(long offset) {
+        log().damage().noteRemovalsBelow(offset);
+    }
+
+    @Override
     public boolean replace(LogCompaction compaction, List<SegmentLease> sources, List<Segment> compacted) {
         return compaction.replace(log, sources, compacted);
     }

@@ -4,6 +4,7 @@ import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.api.SliceRecords;
 import io.highwater.broker.partition.FetchOutcome;
 import io.highwater.broker.partition.Partition;
+import io.highwater.broker.peer.RemovalMarkField;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.replication.EpochEnd;
@@ -116,6 +117,9 @@ final class FetchAnswer {
         }
         if (outcome.damageEndOffset() >= 0) {
             DamageEndField.tell(request.body(), data, outcome.damageEndOffset());
+        }
+        if (outcome.mark() != null && request.version() >= RemovalMarkField.FROM_VERSION) {
+            data.unknownTaggedFields().add(RemovalMarkField.write(outcome.mark()));
         }
         if (request.version() >= LEADER_FROM) {
             addLeader(of, outcome.error(), data);

@@ -151,7 +151,7 @@ final class ReplicaRepair {
     String whyCopy(long awayFromOffset) {
         return awayFromOffset >= 0
                 ? "the leader has compacted records from offset " + awayFromOffset
-                        + " on, and this replica may have been behind for longer than delete.retention.ms"
+                        + " on, and may have removed tombstones or transaction markers that this replica needs"
                 : "it has damage that cannot be repaired in place: " + String.join("; ", reasons);
     }
 
