@@ -13,6 +13,7 @@ import io.highwater.broker.coordinator.txn.OutcomeQuery;
 import io.highwater.broker.inspection.BrokerCondition;
 import io.highwater.broker.inspection.DirectoryDevice;
 import io.highwater.broker.inspection.HealthAnswer;
+import io.highwater.broker.inspection.NewReplicasField;
 import io.highwater.broker.peer.HealthFields;
 import io.highwater.broker.peer.HttpTicketField;
 import io.highwater.broker.peer.InterBrokerListenerField;
@@ -191,6 +192,12 @@ class ProtocolExtensionsTest {
 
         assertThat(RemovalMarkField.read(answer)).isEqualTo(new RemovalMark(7, 9));
         assertThat(answer.unknownTaggedFields()).containsExactly(RemovalMarkField.write(new RemovalMark(7, 9)));
+    }
+
+    @Test
+    void theRuleForNewReplicasKeepsItsTag() {
+        assertThat(NewReplicasField.addTo(new DescribeLogDirsResponseData()).unknownTaggedFields())
+                .containsExactly(field(10_009, ""));
     }
 
     @Test

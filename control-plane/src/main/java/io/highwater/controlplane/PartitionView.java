@@ -69,6 +69,15 @@ public record PartitionView(
         return new TopicIdPartition(topicId, index, topic);
     }
 
+    /** The cap on {@code min.insync.replicas}: without the replicas that are being added and cannot be elected yet. */
+    public int countedReplicas() {
+        int counted = replicas.size();
+        for (int id : addingReplicas) {
+            counted -= inSyncReplicas.contains(id) || eligibleLeaderReplicas.contains(id) ? 0 : 1;
+        }
+        return counted;
+    }
+
     /** Whether {@code brokerId} should hold a replica. */
     public boolean assignedTo(int brokerId) {
         return replicas.contains(brokerId);

@@ -27,6 +27,9 @@ final class FollowerProgress {
      */
     private boolean inMaximalSet;
 
+    /** Whether it has ever been in the agreed in-sync replicas of this leader. */
+    private boolean wasInSync;
+
     /** Whether the controller has taken it out of the in-sync replicas since its last fetch. */
     private boolean wasRemoved;
 
@@ -104,6 +107,14 @@ final class FollowerProgress {
 
     void onRemoved() {
         wasRemoved = true;
+    }
+
+    void noteInSync() {
+        wasInSync = true;
+    }
+
+    boolean wasInSync() {
+        return wasInSync;
     }
 
     void setInMaximalSet(boolean inMaximalSet) {

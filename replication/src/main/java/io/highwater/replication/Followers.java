@@ -24,6 +24,14 @@ final class Followers {
         all = tracked.toArray(new FollowerProgress[0]);
     }
 
+    void noteInSync(Set<Integer> replicas) {
+        for (FollowerProgress follower : all) {
+            if (replicas.contains(follower.replicaId())) {
+                follower.noteInSync();
+            }
+        }
+    }
+
     void setMaximal(Set<Integer> replicas) {
         for (FollowerProgress follower : all) {
             follower.setInMaximalSet(replicas.contains(follower.replicaId()));

@@ -43,6 +43,9 @@ public final class LeaderReplica {
     /** The proposal that the controller has not answered yet; at most one at a time. */
     private @Nullable InSyncReplicasProposal pending;
 
+    /** The assigned replicas that count towards the cap on {@code min.insync.replicas}; see {@link #countReplicas}. */
+    private int countedReplicas;
+
     /** When {@link #pending} was made; undefined while that is null. */
     private long pendingSinceMs;
 
@@ -292,7 +295,14 @@ public final class LeaderReplica {
         if (WriteWaits.refuses(membership, acks, maximalInSyncReplicas.size(), isUnderMin())) {
             return Refusal.NOT_LEADER;
         }
-        return acks == -1 && isUnderMin() ? Refusal.NOT_ENOUGH_REPLICAS : null;
+        return acks == -1 && isUnderMin() && !awaitsOnlyNewReplica() ? Refusal.NOT_ENOUGH_REPLICAS : null;
+    }
+
+    /** A new replica counts from its proposal on. Until the controller answers, writes wait instead of failing. */
+    private boolean awaitsOnlyNewReplica() {
+        return pending != null
+                && maximalInSyncReplicas.size() == countedReplicas
+                && pending.replicas().stream().noneMatch(this::isEstablished);
     }
 
     /** Whether a write with {@code acks=1} that is in the log must wait for its commit; see {@link WriteWaits}. */
@@ -391,11 +401,11 @@ public final class LeaderReplica {
     }
 
     /**
-     * {@code min.insync.replicas}, but at most the number of replicas: a higher minimum could never be met. Kafka:
-     * {@code Partition.effectiveMinIsr}.
+     * {@code min.insync.replicas}, but at most the number of {@linkplain #countReplicas counted} replicas: a higher
+     * minimum could never be met. Kafka: {@code Partition.effectiveMinIsr}.
      */
     public int minInSyncReplicas() {
-        return Sparing.required(settings.minInSyncReplicas(), replicas());
+        return Sparing.required(settings.minInSyncReplicas(), countedReplicas);
     }
 
     /** Number of assigned replicas, including this one. */
@@ -451,12 +461,34 @@ public final class LeaderReplica {
     private void adoptInSyncReplicas(List<Integer> agreed) {
         pending = null;
         inSyncReplicas = Set.copyOf(agreed);
+        followers.noteInSync(inSyncReplicas);
         setMaximal(inSyncReplicas);
     }
 
     private void setMaximal(Set<Integer> replicas) {
         maximalInSyncReplicas = replicas;
         followers.setMaximal(replicas);
+        countedReplicas = countReplicas();
+    }
+
+    /**
+     * A replica that a reassignment adds does not count while the controller cannot elect it. Otherwise a partition with
+     * fewer replicas than its minimum would refuse writes during the whole copy, as in Kafka. One that has left the ISR
+     * under this leader may be eligible, even if the metadata do not show that yet.
+     */
+    private int countReplicas() {
+        int counted = 1;
+        for (FollowerProgress follower : followers.all()) {
+            counted += follower.inMaximalSet() || isEstablished(follower.replicaId()) ? 1 : 0;
+        }
+        return counted;
+    }
+
+    private boolean isEstablished(int replicaId) {
+        FollowerProgress follower = followers.find(replicaId);
+        return !latest.addingReplicas().contains(replicaId)
+                || latest.eligibleLeaderReplicas().contains(replicaId)
+                || (follower != null && follower.wasInSync());
     }
 
     /**

@@ -4,7 +4,7 @@ package io.highwater.replication;
 public final class Sparing {
     private Sparing() {}
 
-    /** How many in-sync replicas such writes need. Replicas that a reassignment adds count, as they do for the leader. */
+    /** How many in-sync replicas such writes need. */
     public static int required(int minInSync, int replicas) {
         return Math.max(1, Math.min(minInSync, replicas));
     }

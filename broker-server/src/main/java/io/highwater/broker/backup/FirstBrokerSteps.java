@@ -15,8 +15,6 @@ import io.highwater.broker.backup.store.ObjectNames;
 import io.highwater.broker.backup.store.ProtectiveSettings;
 import io.highwater.broker.backup.store.TopicPatterns;
 import io.highwater.broker.backup.store.UnfinishedTopics;
-import io.highwater.broker.cluster.balance.state.LoweredMinimum;
-import io.highwater.broker.cluster.balance.state.StoredMoves;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.MetadataIdentity;
@@ -30,10 +28,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 
 /** What one broker does for all: it names a backup, stores the metadata, and writes the manifest. For the worker. */
@@ -174,7 +172,6 @@ record FirstBrokerSteps(BackupServices services, BackupStore store, List<Integer
     }
 
     private List<BackupCatalog.Topic> topicsOf(ClusterImage image) throws TryAgainException {
-        Map<Uuid, LoweredMinimum> minimums = StoredMoves.of(image).minimums();
         List<BackupCatalog.Topic> topics = new ArrayList<>();
         for (TopicView topic : image.topics()) {
             if (isInCatalog(topic.name()) && !options.excludes(topic.name())) {
@@ -182,9 +179,8 @@ record FirstBrokerSteps(BackupServices services, BackupStore store, List<Integer
                 for (PartitionView partition : topic.partitions()) {
                     partitions.add(entryOf(partition));
                 }
-                Map<String, String> settings = LoweredMinimum.restored(
-                        image.config(new ConfigResource(ConfigResource.Type.TOPIC, topic.name())),
-                        minimums.get(topic.id()));
+                Map<String, String> settings =
+                        new TreeMap<>(image.config(new ConfigResource(ConfigResource.Type.TOPIC, topic.name())));
                 topics.add(new BackupCatalog.Topic(topic.name(), topic.id().toString(), settings, partitions));
             }
         }

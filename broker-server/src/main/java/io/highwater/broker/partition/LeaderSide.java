@@ -450,7 +450,7 @@ public final class LeaderSide {
     /** See {@link WriteWaits#delaysAppends}. Takes no lock. */
     public boolean delaysAppends() {
         Assignment assignment = state.assignment();
-        int minInSync = Sparing.required(shared.settings().replication().minInSyncReplicas(), assignment.replicas());
+        int minInSync = Sparing.required(shared.settings().replication().minInSyncReplicas(), assignment.counted());
         return state.role().leading()
                 && WriteWaits.delaysAppends(
                         services.membership(),

@@ -30,7 +30,6 @@ record Contents(
      * @param maxFactor the most
      * @param fewestReplicas the fewest that a partition has now, without those that are being added
      * @param isChangingFactor whether the balancer has a request for it
-     * @param isMinimumLowered whether the balancer has yet to restore its {@code min.insync.replicas}
      * @param settings its own, without what the {@link SystemSettings system owns}; null while a restore writes it
      * @param inForce the value of each setting now
      */
@@ -41,7 +40,6 @@ record Contents(
             int maxFactor,
             int fewestReplicas,
             boolean isChangingFactor,
-            boolean isMinimumLowered,
             @Nullable SortedMap<String, String> settings,
             Map<String, String> inForce) {}
 }

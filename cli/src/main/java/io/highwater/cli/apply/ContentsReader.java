@@ -1,7 +1,6 @@
 package io.highwater.cli.apply;
 
 import io.highwater.broker.backup.store.BackupCatalog;
-import io.highwater.broker.cluster.balance.state.LoweredMinimum;
 import io.highwater.cli.backup.restore.SuspendedSettings;
 import io.highwater.cli.balance.FactorChanges;
 import io.highwater.cli.client.BrokerConnections;
@@ -53,10 +52,7 @@ final class ContentsReader implements AutoCloseable {
         moves.putAll(questions.reassignments());
 
         SortedMap<String, String> denied = new TreeMap<>();
-        // So can the time for which a minimum is lowered, while the settings are read.
-        Map<String, LoweredMinimum> lowered = new HashMap<>(factors.lowered());
         Map<String, Settings> settings = topicSettings(names, denied);
-        lowered.putAll(factors.lowered());
         Map<String, BackupCatalog.Topic> restored = restoredTopics();
         SortedMap<String, Contents.Topic> topics = new TreeMap<>();
         for (MetadataResponseTopic topic : described) {
@@ -67,19 +63,9 @@ final class ContentsReader implements AutoCloseable {
             if (!BrokerQuestions.isAllowed(topic.name(), topic.errorCode(), null)) {
                 denied.merge(topic.name(), "Describe", (configs, describe) -> describe + " and " + configs);
             } else if (its != null) {
-                LoweredMinimum minimum = lowered.get(topic.name());
                 var own = SystemSettings.without(
-                        LoweredMinimum.restored(its.own, minimum),
-                        restored.get(topic.topicId().toString()));
-                topics.put(
-                        topic.name(),
-                        topic(
-                                topic,
-                                moves,
-                                requested.get(topic.name()),
-                                minimum != null && minimum.isIn(its.own),
-                                own,
-                                its.inForce));
+                        its.own, restored.get(topic.topicId().toString()));
+                topics.put(topic.name(), topic(topic, moves, requested.get(topic.name()), own, its.inForce));
             }
         }
         Map<String, String> ofBroker = brokerSettings(questions.broker().node().idString());
@@ -103,7 +89,6 @@ final class ContentsReader implements AutoCloseable {
             MetadataResponseTopic topic,
             Map<TopicPartition, OngoingPartitionReassignment> moves,
             @Nullable Integer requested,
-            boolean isMinimumLowered,
             @Nullable SortedMap<String, String> own,
             Map<String, String> inForce) {
         IntSummaryStatistics target = new IntSummaryStatistics();
@@ -122,7 +107,6 @@ final class ContentsReader implements AutoCloseable {
                 target.getMax(),
                 now.getMin(),
                 requested != null,
-                isMinimumLowered,
                 own,
                 inForce);
     }

@@ -27,8 +27,7 @@ final class Differences {
      * @param to null returns it to the default
      * @param result the value in force afterwards; null if it is a default that cannot be read
      * @param loss how it drops records, as a clause
-     * @param waitsForReplicas a minimum of in-sync replicas that would stop writes during the moves, or that the balancer
-     *     could take for the one that it has lowered
+     * @param waitsForReplicas a minimum of in-sync replicas that could stop writes during the moves
      */
     record Change(
             Topic topic,
@@ -154,8 +153,8 @@ final class Differences {
                 (same, old) -> wanted.getOrDefault(name, cluster.defaults().get(name))));
         RecordLoss loss = new RecordLoss(now.inForce(), after);
         for (String name : names) {
-            boolean waits = name.equals(MIN_IN_SYNC_REPLICAS_CONFIG)
-                    && (now.isMinimumLowered() || lacksReplicas(now, factor, minInSync(after.get(name))));
+            boolean waits =
+                    name.equals(MIN_IN_SYNC_REPLICAS_CONFIG) && lacksReplicas(now, factor, minInSync(after.get(name)));
             settings.add(
                     new Change(topic, name, own.get(name), wanted.get(name), after.get(name), loss.by(name), waits));
         }

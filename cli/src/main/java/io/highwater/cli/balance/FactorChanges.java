@@ -2,9 +2,7 @@ package io.highwater.cli.balance;
 
 import io.highwater.broker.cluster.balance.BalanceCommand;
 import io.highwater.broker.cluster.balance.BalanceCommand.Kind;
-import io.highwater.broker.cluster.balance.BalanceReport;
 import io.highwater.broker.cluster.balance.plan.PlanPreview;
-import io.highwater.broker.cluster.balance.state.LoweredMinimum;
 import io.highwater.cli.client.ClusterConnection;
 import java.io.PrintStream;
 import java.util.ArrayList;
@@ -14,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
@@ -33,19 +30,9 @@ public final class FactorChanges implements AutoCloseable {
 
     /** The factors that topics have yet to reach. None if there is no balancer, or this user may not ask it. */
     public Map<String, Integer> requested() throws InterruptedException {
-        return ofStatus(BalanceReport::factors);
-    }
-
-    /** The minimums of in-sync replicas that are lowered for moves, by topic. None in the same cases. */
-    public Map<String, LoweredMinimum> lowered() throws InterruptedException {
-        return ofStatus(BalanceReport::minimums);
-    }
-
-    private <T> Map<String, T> ofStatus(Function<BalanceReport, @Nullable Map<String, T>> part)
-            throws InterruptedException {
         if (unavailable == null) {
             try {
-                Map<String, T> byTopic = part.apply(client.status());
+                Map<String, Integer> byTopic = client.status().factors();
                 if (byTopic != null) {
                     return byTopic;
                 }

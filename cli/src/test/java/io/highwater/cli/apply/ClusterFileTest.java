@@ -131,15 +131,7 @@ class ClusterFileTest {
     @Test
     void anExportThatIsCutAnywhereIsRefused() {
         var topic = new Contents.Topic(
-                Uuid.ZERO_UUID,
-                12,
-                3,
-                3,
-                3,
-                false,
-                false,
-                new TreeMap<>(Map.of("retention.ms", "604800000")),
-                Map.of());
+                Uuid.ZERO_UUID, 12, 3, 3, 3, false, new TreeMap<>(Map.of("retention.ms", "604800000")), Map.of());
         String whole = ClusterFileWriter.write(new TreeMap<>(Map.of("a", topic, "b", topic)), List.of(), Map.of());
 
         assertThat(ClusterFile.parse(whole.strip(), "f").topics()).hasSize(2);

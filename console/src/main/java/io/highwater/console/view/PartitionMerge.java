@@ -63,7 +63,7 @@ final class PartitionMerge {
                 leads == null
                         ? partition.partitionEpoch()
                         : Math.max(leads.partitionEpoch(), partition.partitionEpoch()),
-                leads == null ? Math.min(minInsyncReplicas, partition.replicas().size()) : leads.minInSyncReplicas(),
+                leads == null ? Math.min(minInsyncReplicas, partition.countedReplicas()) : leads.minInSyncReplicas(),
                 inSync,
                 sorted(partition.eligibleLeaderReplicas()),
                 sorted(partition.lastKnownElr()),

@@ -65,7 +65,7 @@ final class PartitionAccess {
             return state.isUnderMinIsr();
         }
         int inSync = partition.inSyncReplicas().size();
-        return inSync < partition.replicas().size()
+        return inSync < partition.countedReplicas()
                 && !stopsReads(partition)
                 && inSync < evidence.settings().minInsyncReplicas(evidence.image(), partition.topic());
     }

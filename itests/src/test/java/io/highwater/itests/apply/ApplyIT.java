@@ -236,8 +236,8 @@ class ApplyIT {
         String wider = "topics: {t: {replication.factor: 3}}";
         succeed(wider, "--no-wait");
         awaitMoves(1);
-        awaitMinimum("1");
         write(1);
+        awaitMinimum("2");
         assertThat(export()).contains("replication.factor: 3", "min.insync.replicas: 2");
         CommandRun meanwhile = apply("root", file.formatted(3), "--dry-run");
         assertThat(meanwhile.out()).contains("still being changed", "No other differences.");

@@ -146,7 +146,7 @@ class BalancerIT {
     }
 
     @Test
-    void topicsBelowTheirMinimumTakeWritesDuringADrainAndGetItBackAfterARestartOfAll() throws Exception {
+    void topicsBelowTheirMinimumTakeWritesDuringADrainAndKeepTheirSettings() throws Exception {
         String minimum = "min.insync.replicas";
         start(3, RATE + "=1024", minimum + "=2", "broker.session.timeout.ms=4000");
         ConfigResource orders = new ConfigResource(ConfigResource.Type.TOPIC, "orders");
@@ -165,18 +165,19 @@ class BalancerIT {
                         == 2);
         writeMegabytes("orders", 1);
         assertThat(cluster.state("orders", 0).inSyncReplicas()).containsExactly(1);
-        assertThat(highwater("export").out()).contains("orders").doesNotContain(minimum);
+        assertThat(settings(orders)).containsEntry(minimum, "2");
         admin().incrementalAlterConfigs(Map.of(changed, change(minimum, "3").get(ALL_BROKERS)))
                 .all()
                 .get();
         cluster.brokers().forEach(TestBroker::kill);
         cluster.startAll();
+        writeMegabytes("changed", 1);
         set(RATE, "100000000");
 
         await().atMost(TIMEOUT)
-                .until(() -> new JsonObject(
-                                highwater("balance", "--status", "--json").out())
-                        .getJsonObject("minimums")
+                .until(() -> admin().listPartitionReassignments()
+                        .reassignments()
+                        .get()
                         .isEmpty());
         cluster.awaitSameMetadata();
         assertThat(cluster.state("orders", 0).assignedReplicas()).doesNotContain(1);

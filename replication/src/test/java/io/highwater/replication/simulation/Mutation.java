@@ -119,6 +119,13 @@ enum Mutation {
     ACCEPTS_OLD_METADATA("LeaderReplica", "if (leadership.partitionEpoch() < partitionEpoch) {", "if (false) {"),
     /** As Kafka 4.4: a reassignment may end with fewer in-sync replicas than the minimum. */
     ENDS_REASSIGNMENTS_TOO_EARLY("LeaderReplica", "&& !endsReassignmentTooEarly(follower)", ""),
+    /** A new replica that has left the ISR no longer counts, although the controller may elect it. */
+    COMMITS_WITHOUT_AN_ELIGIBLE_NEW_REPLICA(
+            "LeaderReplica",
+            "|| latest.eligibleLeaderReplicas().contains(replicaId)",
+            "",
+            "follower.wasInSync()",
+            "inSyncReplicas.contains(replicaId)"),
     /** An empty log counts as a log with all records before its start. */
     LETS_AN_EMPTY_LOG_BEGIN_ANYWHERE("LeaderReplica", "asked.isOfEmptyLog() && ", "false && "),
     /** A follower whose whole log was truncated continues there, without the leader's earlier records. */
@@ -148,6 +155,7 @@ enum Mutation {
         classes.setDefaultAssertionStatus(false);
         LongFunction<String> trial = classes.create(SeedRun.class, LongFunction.class);
         long first = source.equals("recovery/RepairRules") ? Simulation.DAMAGING_SEEDS : 0;
+        first = this == COMMITS_WITHOUT_AN_ELIGIBLE_NEW_REPLICA ? Simulation.NARROW_SEEDS : first;
         for (long seed = first; seed < first + seeds; seed++) {
             if (!trial.apply(seed).isEmpty()) {
                 return seed;

@@ -54,6 +54,10 @@ final class Nemesis {
         }
     }
 
+    void reassignOften() {
+        weights.put(Fault.REASSIGNMENT, 12);
+    }
+
     void start() {
         cluster.timeline.after(300 + random.nextInt(2_200), this::strike);
     }

@@ -23,6 +23,9 @@ final class SimulatedCluster {
 
     boolean hasDamagedDisks;
 
+    /** If it is below the minimum, a reassignment may leave so few. */
+    int fewestReplicas = Integer.MAX_VALUE;
+
     /** What a repair has done wrong. */
     @Nullable
     String wrongRepair;
@@ -54,8 +57,9 @@ final class SimulatedCluster {
         return nodes;
     }
 
+    /** The fewest copies that a committed record has. */
     int minInSync() {
-        return Math.min(settings.minInSync(), settings.brokers());
+        return Math.min(Math.min(settings.minInSync(), settings.brokers()), fewestReplicas);
     }
 
     void say(String format, Object... values) {

@@ -17,6 +17,9 @@ final class Simulation {
     /** Seeds from this one on let disks hang and crawl instead. */
     static final long STALLING_SEEDS = 2_000_000;
 
+    /** Seeds from this one on reassign often, also to fewer replicas than the minimum. */
+    static final long NARROW_SEEDS = 3_000_000;
+
     private static final long FAULTS_MS = 60_000;
     private static final long RECOVERY_MS = 40_000;
 
@@ -46,7 +49,10 @@ final class Simulation {
     /** Runs to the end. */
     void run() {
         cluster.say("%s", cluster.settings);
-        if (seed >= STALLING_SEEDS) {
+        if (seed >= NARROW_SEEDS) {
+            cluster.fewestReplicas = 1;
+            nemesis.reassignOften();
+        } else if (seed >= STALLING_SEEDS) {
             StallingDisk.stallAtRandom(cluster, FAULTS_MS);
         } else if (seed >= DAMAGING_SEEDS) {
             cluster.hasDamagedDisks = true;

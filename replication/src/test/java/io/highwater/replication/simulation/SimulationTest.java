@@ -36,17 +36,17 @@ class SimulationTest {
     /** The first seeds, or only the seed N with {@code -Dseed=N}. */
     static LongStream seeds() {
         Long only = Long.getLong("seed");
-        return only != null ? LongStream.of(only) : withBadDisks(LongStream.range(0, 15));
+        return only != null ? LongStream.of(only) : withVariants(LongStream.range(0, 15));
     }
 
     /** The others of 150, or of N with {@code -Dseeds=N}. */
     static LongStream moreSeeds() {
-        return Long.getLong("seed") != null ? LongStream.empty() : withBadDisks(LongStream.range(15, SEEDS));
+        return Long.getLong("seed") != null ? LongStream.empty() : withVariants(LongStream.range(15, SEEDS));
     }
 
-    /** Every third one again with damaged disks, and another third with disks that stall. */
-    private static LongStream withBadDisks(LongStream seeds) {
-        long[] first = {Simulation.DAMAGING_SEEDS, Simulation.STALLING_SEEDS, 0};
+    /** Each one again: with damaged disks, with disks that stall, or with few replicas. */
+    private static LongStream withVariants(LongStream seeds) {
+        long[] first = {Simulation.DAMAGING_SEEDS, Simulation.STALLING_SEEDS, Simulation.NARROW_SEEDS};
         return seeds.flatMap(seed ->
                 LongStream.of(seed, first[(int) (seed % 3)] + seed).distinct());
     }

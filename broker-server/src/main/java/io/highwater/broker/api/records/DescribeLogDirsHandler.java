@@ -6,6 +6,7 @@ import io.highwater.broker.disk.DirectoryDisk;
 import io.highwater.broker.disk.DiskWorkers;
 import io.highwater.broker.inspection.DirectoryDevice;
 import io.highwater.broker.inspection.HealthAnswer;
+import io.highwater.broker.inspection.NewReplicasField;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.replicas.ArrivingReplica;
 import io.highwater.broker.replicas.DirectoryView;
@@ -86,7 +87,7 @@ public final class DescribeLogDirsHandler implements ApiHandler<DescribeLogDirsR
                 }
                 response.results().add(result);
             }
-            return isOfBroker(request) ? health.get().addTo(response) : response;
+            return isOfBroker(request) ? NewReplicasField.addTo(health.get().addTo(response)) : response;
         });
     }
 

@@ -9,14 +9,12 @@ import io.highwater.broker.cluster.balance.plan.ClusterState;
 import io.highwater.broker.cluster.balance.plan.PlanPreview;
 import io.highwater.broker.cluster.balance.plan.StopCheck;
 import io.highwater.broker.cluster.balance.state.FactorRequest;
-import io.highwater.broker.cluster.balance.state.LoweredMinimum;
 import io.highwater.broker.cluster.balance.state.MoveJson;
 import io.highwater.broker.cluster.balance.state.StoredMoves;
 import io.highwater.controlplane.BrokerView;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.ControlPlane;
 import io.highwater.controlplane.QuorumState;
-import io.highwater.controlplane.TopicView;
 import io.highwater.controlplane.access.Access;
 import io.highwater.controlplane.access.AccessRule;
 import io.highwater.scheduling.ThreadPool;
@@ -31,7 +29,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
@@ -263,18 +260,10 @@ public final class BalanceApi implements AutoCloseable {
             drains.add(new BalanceReport.Draining(
                     id, replicas.getOrDefault(id, 0), broker != null && broker.active(), drain.unregister()));
         });
-        Map<String, LoweredMinimum> minimums = new TreeMap<>();
-        stored.minimums().forEach((id, minimum) -> {
-            TopicView topic = image.topic(id);
-            if (topic != null) {
-                minimums.put(topic.name(), minimum);
-            }
-        });
         return new BalanceReport(
                 drains,
                 stored.balance(),
                 stored.factors(),
-                minimums,
                 reader.settings().automatic(),
                 controlPlane.activeController() != QuorumState.NONE,
                 Stream.concat(image.brokers().stream().map(BrokerView::id), replicas.keySet().stream())
@@ -305,7 +294,7 @@ public final class BalanceApi implements AutoCloseable {
         }
         return json(StopCheck.of(
                 node,
-                reader.partitions(image, Map.of()),
+                reader.partitions(image),
                 brokers,
                 new StopCheck.Quorum(quorum.hasActiveController(), voters, answeringVoters, quorum.refusingVoters())));
     }

@@ -1,7 +1,6 @@
 package io.highwater.broker.cluster.balance;
 
 import io.highwater.broker.cluster.balance.plan.MoveStatus;
-import io.highwater.broker.cluster.balance.state.LoweredMinimum;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +11,6 @@ import org.jspecify.annotations.Nullable;
  * @param balance {@code asked} while a request to balance stands, {@code done} after it was fulfilled, a sentence if it could
  *     not be, or else null
  * @param factors the replication factors that topics have yet to reach
- * @param minimums the lowered {@code min.insync.replicas}, by topic
  * @param automatic whether replicas move unasked
  * @param activeController whether there is one. Without it nothing moves, and the rest may be out of date
  * @param brokers the ids of those that are registered or have a replica
@@ -22,7 +20,6 @@ public record BalanceReport(
         List<Draining> drains,
         @Nullable String balance,
         Map<String, Integer> factors,
-        Map<String, LoweredMinimum> minimums,
         boolean automatic,
         boolean activeController,
         List<Integer> brokers,

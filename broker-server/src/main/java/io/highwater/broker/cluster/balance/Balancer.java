@@ -236,6 +236,7 @@ public final class Balancer implements ImageListener, AutoCloseable {
             return;
         }
         perform(round, stored);
+        new LoweredMinimums(controlPlane, reader, controller).restore(cluster);
         lastFailure = null;
 
         MoveStatus status = round.status();
@@ -267,8 +268,6 @@ public final class Balancer implements ImageListener, AutoCloseable {
             storedMs = nowMs;
             logProblems(status, before);
         }
-        TopicMinimums minimums = new TopicMinimums(controlPlane, reader, controller);
-        minimums.lower(round.start());
         if (!round.start().isEmpty() || !round.cancel().isEmpty()) {
             reassign(round);
         }
@@ -289,7 +288,6 @@ public final class Balancer implements ImageListener, AutoCloseable {
         if (!ended.isEmpty()) {
             controller.store(ended);
         }
-        minimums.restore();
     }
 
     private void reassign(Round round) throws InterruptedException {

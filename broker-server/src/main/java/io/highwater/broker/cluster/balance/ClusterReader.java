@@ -12,6 +12,7 @@ import io.highwater.broker.config.LiveConfig;
 import io.highwater.broker.config.TopicSettings;
 import io.highwater.broker.inspection.DirectoryDevice;
 import io.highwater.broker.inspection.HealthAnswer;
+import io.highwater.broker.inspection.NewReplicasField;
 import io.highwater.broker.peer.PeerRequest;
 import io.highwater.broker.peer.PeerRequests;
 import io.highwater.controlplane.BrokerView;
@@ -110,7 +111,8 @@ final class ClusterReader {
         directories.forEach((id, response) -> addSizes(id, response, sizes));
         ClusterImage now = image.get();
         onBrokers(now); // the end of flapping is no change of the metadata
-        List<PartitionFacts> partitions = partitions(now, sizes);
+        IntPredicate waitsForCopies = id -> directories.containsKey(id) && !NewReplicasField.isIn(directories.get(id));
+        List<PartitionFacts> partitions = partitions(now, sizes, waitsForCopies);
         long nowMs = clock.monotonicMs();
         SortedMap<Integer, BrokerFacts> brokers = new TreeMap<>();
         now.brokers()
@@ -151,8 +153,13 @@ final class ClusterReader {
                 answer.isWell() ? null : answer.condition().clause(), answer.unreachable(), answer.refusing());
     }
 
-    /** All partitions, by topic and index. */
-    List<PartitionFacts> partitions(ClusterImage now, Map<TopicPartition, Map<Integer, Long>> sizes) {
+    /** All partitions, by topic and index, as far as the metadata tell. */
+    List<PartitionFacts> partitions(ClusterImage now) {
+        return partitions(now, Map.of(), leader -> false);
+    }
+
+    private List<PartitionFacts> partitions(
+            ClusterImage now, Map<TopicPartition, Map<Integer, Long>> sizes, IntPredicate waitsForCopies) {
         TopicSettings topics = new TopicSettings(name -> config.current().value(name));
         List<TopicView> all = new ArrayList<>();
         now.topics().forEach(all::add);
@@ -161,7 +168,11 @@ final class ClusterReader {
         for (TopicView topic : all) {
             int minInSync = topics.minInsyncReplicas(now, topic.name());
             for (PartitionView partition : topic.partitions()) {
-                partitions.add(facts(partition, minInSync, sizes.getOrDefault(partition.topicPartition(), Map.of())));
+                partitions.add(facts(
+                        partition,
+                        minInSync,
+                        waitsForCopies.test(partition.leader()),
+                        sizes.getOrDefault(partition.topicPartition(), Map.of())));
             }
         }
         return partitions;
@@ -171,11 +182,12 @@ final class ClusterReader {
     List<PartitionFacts> partitions(ClusterImage now, TopicView topic) {
         int minInSync = new TopicSettings(name -> config.current().value(name)).minInsyncReplicas(now, topic.name());
         List<PartitionFacts> partitions = new ArrayList<>();
-        topic.partitions().forEach(partition -> partitions.add(facts(partition, minInSync, Map.of())));
+        topic.partitions().forEach(partition -> partitions.add(facts(partition, minInSync, false, Map.of())));
         return partitions;
     }
 
-    private static PartitionFacts facts(PartitionView partition, int minInSync, Map<Integer, Long> sizes) {
+    private static PartitionFacts facts(
+            PartitionView partition, int minInSync, boolean leaderWaitsForCopies, Map<Integer, Long> sizes) {
         Long ofLeader = sizes.get(partition.leader());
         Map<Integer, Long> copied = partition.addingReplicas().isEmpty() ? Map.of() : new HashMap<>(sizes);
         if (!copied.isEmpty()) {
@@ -190,6 +202,7 @@ final class ClusterReader {
                 partition.inSyncReplicas(),
                 partition.leader(),
                 minInSync,
+                leaderWaitsForCopies,
                 ofLeader != null
                         ? ofLeader
                         : sizes.values().stream().max(Long::compare).orElse(0L),

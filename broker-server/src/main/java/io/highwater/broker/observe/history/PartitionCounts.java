@@ -21,7 +21,7 @@ public record PartitionCounts(int underReplicated, int atMinIsr, int underMinIsr
             if (partition.leader() == PartitionView.NO_LEADER) {
                 offline++;
             } else {
-                int spare = inSync - Sparing.required(minInSync, replicas);
+                int spare = inSync - Sparing.required(minInSync, partition.countedReplicas());
                 atMinIsr += spare == 0 ? 1 : 0;
                 underMinIsr += spare < 0 ? 1 : 0;
             }

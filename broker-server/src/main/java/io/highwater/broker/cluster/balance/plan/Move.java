@@ -41,6 +41,7 @@ public record Move(PartitionFacts partition, List<Integer> to) {
                 partition.inSync(),
                 partition.leader(),
                 partition.minInSyncSetting(),
+                partition.leaderWaitsForCopies(),
                 partition.bytes(),
                 Map.of());
     }
@@ -53,6 +54,10 @@ public record Move(PartitionFacts partition, List<Integer> to) {
     /** Why it cannot start now, as a clause; null if it can. */
     @Nullable
     String whyNotNow(Set<Integer> leaving) {
+        if (!adding().isEmpty() && partition.pausesWritesToMove()) {
+            return "min.insync.replicas is above the number of replicas, and the leader, broker " + partition.leader()
+                    + ", would refuse writes during the copy; upgrade it to Highwater 0.11, or lower that setting";
+        }
         List<Integer> behind = without(without(partition.replicas(), partition.inSync()), leaving);
         boolean empties = !Collections.disjoint(removing(), leaving);
         return partition.hasLeader() && !empties && !behind.isEmpty()

@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
  * @param replicas the preferred leader first; during a reassignment, those that are added and removed too
  * @param leader negative if there is none
  * @param minInSyncSetting {@code min.insync.replicas} of its topic
+ * @param leaderWaitsForCopies whether its leader is a Kafka or an older release, for which a replica counts towards the
+ *     minimum before it is copied
  * @param bytes the size of its log on a broker's disk
  * @param copiedBytes the size on each broker of {@code adding}, if it is known
  */
@@ -22,6 +24,7 @@ public record PartitionFacts(
         List<Integer> inSync,
         int leader,
         int minInSyncSetting,
+        boolean leaderWaitsForCopies,
         long bytes,
         Map<Integer, Long> copiedBytes) {
     /** As Kafka writes it: {@code orders-3}. */
@@ -64,9 +67,14 @@ public record PartitionFacts(
         return Math.max(1, Math.min(minInSyncSetting, replicas.size() - adding.size()));
     }
 
-    /** While a replica is added, the partition needs that one in sync too, until it has as many as the setting. */
-    public boolean pausesWritesToMove() {
-        return minInSyncSetting > replicas.size();
+    /** Whether writes with {@code acks=all} would be refused while a replica is copied. */
+    boolean pausesWritesToMove() {
+        return leaderWaitsForCopies && minInSyncSetting > replicas.size();
+    }
+
+    /** Any change of its minimum would then make the controller forget the eligible leader replicas. */
+    public boolean isUnderMin() {
+        return !hasLeader() || inSync.size() < minInSync();
     }
 
     long bytesLeft(int addedBroker) {

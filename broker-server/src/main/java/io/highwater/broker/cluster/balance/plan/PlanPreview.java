@@ -117,19 +117,12 @@ public record PlanPreview(
         Map<Integer, Long> sent = new HashMap<>();
         int copies = 0;
         int reorders = 0;
-        Map<String, Integer> lowered = MinimumRules.lowerable(cluster.partitions());
-        int paused = 0;
         long bytes = 0;
         for (Move move : plan.moves()) {
             PartitionFacts partition = move.partition();
             String waits = move.whyNotNow(goal.leaving(partition));
             if (waits != null) {
                 notes.add(partition, waits);
-            }
-            if (!move.adding().isEmpty()
-                    && lowered.getOrDefault(partition.topic(), partition.minInSyncSetting())
-                            > partition.replicas().size()) {
-                paused++;
             }
             if (listed.size() < MAX_LISTED) {
                 listed.add(new Listed(
@@ -153,11 +146,6 @@ public record PlanPreview(
                 notes.add("no broker is in the rack " + rack + " that highwater.balance.leader.racks names");
             }
         });
-        if (paused > 0) {
-            notes.add(
-                    paused + " of these partitions have fewer replicas than min.insync.replicas, so each refuses writes"
-                            + " with acks=all while it is copied");
-        }
         long busiest = Stream.concat(received.values().stream(), sent.values().stream())
                 .max(Long::compare)
                 .orElse(0L);

@@ -92,6 +92,7 @@ final class ModelCluster {
                     List.copyOf(inSync),
                     leader,
                     minInSync,
+                    false,
                     bytes,
                     Map.copyOf(copied));
         }

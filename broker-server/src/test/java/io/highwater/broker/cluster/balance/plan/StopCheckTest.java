@@ -83,7 +83,7 @@ class StopCheckTest {
 
     private static StopCheck check(
             List<Integer> replicas, List<Integer> adding, List<Integer> inSync, int min, Map<Integer, Said> brokers) {
-        var partition = new PartitionFacts("a", 0, replicas, adding, List.of(), inSync, 1, min, 0, Map.of());
+        var partition = new PartitionFacts("a", 0, replicas, adding, List.of(), inSync, 1, min, false, 0, Map.of());
         return StopCheck.of(1, List.of(partition), brokers, WHOLE);
     }
 
