@@ -12,16 +12,18 @@ import org.apache.kafka.snapshot.SnapshotReader;
  */
 final class LeaderWatch implements RaftClient.Listener<ApiMessageAndVersion> {
     private final RaftClient.Listener<ApiMessageAndVersion> loader;
+    private final SeparateRemovals commits;
     private final Runnable onLeaderChange;
 
-    LeaderWatch(RaftClient.Listener<ApiMessageAndVersion> loader, Runnable onLeaderChange) {
+    LeaderWatch(RaftClient.Listener<ApiMessageAndVersion> loader, SeparateRemovals commits, Runnable onLeaderChange) {
+        this.commits = commits;
         this.loader = loader;
         this.onLeaderChange = onLeaderChange;
     }
 
     @Override
     public void handleCommit(BatchReader<ApiMessageAndVersion> reader) {
-        loader.handleCommit(reader);
+        commits.handleCommit(reader);
     }
 
     @Override

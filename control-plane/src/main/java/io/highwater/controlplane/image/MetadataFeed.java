@@ -94,8 +94,9 @@ public final class MetadataFeed {
                 .setThreadNamePrefix(prefix)
                 .build();
         install(first.toArray(MetadataPublisher[]::new));
-        install(images, snapshots);
-        quorum.register(new LeaderWatch(loader, onLeaderChange));
+        SeparateRemovals commits = new SeparateRemovals(loader::handleCommit);
+        install(images, commits.atEndsOfBatches(snapshots));
+        quorum.register(new LeaderWatch(loader, commits, onLeaderChange));
     }
 
     /** Which settings the images have. The controller must keep the same ones. */

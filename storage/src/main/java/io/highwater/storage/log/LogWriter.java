@@ -20,6 +20,7 @@ import org.slf4j.LoggerFactory;
 final class LogWriter {
     private static final Logger log = LoggerFactory.getLogger(LogWriter.class);
 
+    private final FirstBatches firstBatches = new FirstBatches();
     private final LogState state;
     private final LogFlush flush;
     private final WritePreparation preparation;
@@ -71,6 +72,12 @@ final class LogWriter {
                         result.duplicateOf().lastOffset(),
                         batch.logAppendTimeMs() < 0 ? -1 : result.duplicateOf().timestampMs(),
                         result.duplicateOf().lastOffset() >= state.syncedOffset() && flush.isNeededFor(header));
+            }
+            if (origin.isClient()
+                    && firstBatches.refuses(header.producerId(), header.baseSequence(), first == 0, nowMs)) {
+                return AppendResult.refused(
+                        Errors.NOT_LEADER_OR_FOLLOWER,
+                        "the partition is new, and waits for the batch before sequence " + header.baseSequence());
             }
         }
         long last = header.lastOffset();
