@@ -17,6 +17,7 @@ import io.highwater.broker.inspection.NewReplicasField;
 import io.highwater.broker.peer.HealthFields;
 import io.highwater.broker.peer.HttpTicketField;
 import io.highwater.broker.peer.InterBrokerListenerField;
+import io.highwater.broker.peer.LeaderChangeField;
 import io.highwater.broker.peer.RemovalMarkField;
 import io.highwater.controlplane.access.NodeRights;
 import io.highwater.coordination.txn.Orphan;
@@ -198,6 +199,15 @@ class ProtocolExtensionsTest {
     void theRuleForNewReplicasKeepsItsTag() {
         assertThat(NewReplicasField.addTo(new DescribeLogDirsResponseData()).unknownTaggedFields())
                 .containsExactly(field(10_009, ""));
+    }
+
+    @Test
+    void aChangeOfLeadersKeepsItsBytes() {
+        var change = new LeaderChangeField(7, List.of(new TopicPartition("a", 2)));
+        RawTaggedField field = field(10_010, "0000000000000007 0001 61 00000002");
+
+        assertThat(change.write()).isEqualTo(field);
+        assertThat(LeaderChangeField.read(List.of(field))).isEqualTo(change);
     }
 
     @Test

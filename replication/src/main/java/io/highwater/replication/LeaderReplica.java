@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * {@code Partition}.
  */
 public final class LeaderReplica {
+    /** After {@link #expectSuccessor}, acknowledgements are held for so long. */
+    public static final long SUCCESSOR_EXPECTED_MS = 10_000;
+
     private static final List<InSyncReplicasProposal> NOTHING = List.of();
 
     private final int localId;
@@ -48,6 +51,12 @@ public final class LeaderReplica {
 
     /** When {@link #pending} was made; undefined while that is null. */
     private long pendingSinceMs;
+
+    /** See {@link #expectSuccessor}. */
+    private long expectsSuccessorUntilMs = Long.MIN_VALUE;
+
+    /** The log end when that began: no later record was acknowledged before its commit. */
+    private long acknowledgedEndOffset;
 
     private long logStartOffset;
     private long logEndOffset;
@@ -182,8 +191,9 @@ public final class LeaderReplica {
         if (!membership.isSilent(replicaId)) {
             follower.disconnectGrace().onFetch();
         }
-        List<InSyncReplicasProposal> proposals =
-                mayJoin(follower) ? propose(Cause.CAUGHT_UP, List.of(follower), nowMs) : NOTHING;
+        List<InSyncReplicasProposal> proposals = mayJoin(follower) && isReadyToLeaveFor(follower, nowMs)
+                ? propose(Cause.CAUGHT_UP, List.of(follower), nowMs)
+                : NOTHING;
         if (before != fetchOffset) {
             advanceHighWatermark(nowMs);
         }
@@ -307,7 +317,23 @@ public final class LeaderReplica {
 
     /** Whether a write with {@code acks=1} that is in the log must wait for its commit; see {@link WriteWaits}. */
     public boolean holdsAcknowledgements(long nowMs) {
-        return WriteWaits.holdsAcknowledgements(membership, maximalInSyncReplicas.size(), isUnderMin(), nowMs);
+        return nowMs < expectsSuccessorUntilMs
+                || (pending != null && endsOwnAssignment(maximalInSyncReplicas))
+                || WriteWaits.holdsAcknowledgements(membership, maximalInSyncReplicas.size(), isUnderMin(), nowMs);
+    }
+
+    /**
+     * Another replica is about to be elected although this one works. Until then, writes with {@code acks=1} wait for their
+     * commit. Kafka has no such step, and loses the records that the successor has not fetched.
+     *
+     * @return the offset that the in-sync replicas must reach before the election
+     */
+    public long expectSuccessor(long nowMs) {
+        if (nowMs >= expectsSuccessorUntilMs) {
+            acknowledgedEndOffset = logEndOffset;
+        }
+        expectsSuccessorUntilMs = nowMs + SUCCESSOR_EXPECTED_MS;
+        return acknowledgedEndOffset;
     }
 
     /**
@@ -533,6 +559,21 @@ public final class LeaderReplica {
                 && LeaderRules.mayJoin(follower.logEndOffset(), highWatermark, epochStartOffset)
                 && follower.isEligible(membership)
                 && !endsReassignmentTooEarly(follower);
+    }
+
+    /** If this follower ends a reassignment that removes the leader, each successor must first have what is acknowledged. */
+    private boolean isReadyToLeaveFor(FollowerProgress follower, long nowMs) {
+        Set<Integer> inSync = new HashSet<>(inSyncReplicas);
+        inSync.add(follower.replicaId());
+        if (!endsOwnAssignment(inSync)) {
+            return true;
+        }
+        long offset = expectSuccessor(nowMs);
+        return offset <= highWatermark || offset <= followers.lowestLogEnd(inSync);
+    }
+
+    private boolean endsOwnAssignment(Set<Integer> inSync) {
+        return latest.removingReplicas().contains(localId) && inSync.containsAll(latest.addingReplicas());
     }
 
     /**

@@ -3,6 +3,7 @@ package io.highwater.broker.partition;
 import io.highwater.broker.disk.DiskWorkers.Lane;
 import io.highwater.broker.metrics.TopicTraffic;
 import io.highwater.replication.FollowerView;
+import io.highwater.replication.LeaderReplica;
 import io.highwater.replication.Sparing;
 import io.highwater.replication.WriteWaits;
 import io.highwater.storage.log.AppendOrigin;
@@ -458,6 +459,15 @@ public final class LeaderSide {
                         assignment.inSync(),
                         minInSync,
                         services.clock().monotonicMs());
+    }
+
+    /** See {@link LeaderReplica#expectSuccessor}; 0 if another replica leads. */
+    public long expectSuccessor() {
+        long nowMs = services.clock().monotonicMs();
+        return lock.note(role -> {
+            LeaderReplica leader = role.leader();
+            return leader == null ? 0 : leader.expectSuccessor(nowMs);
+        });
     }
 
     /** Whether an in-sync follower may lack records below the offset. Does not wait for the lock. */

@@ -8,8 +8,10 @@ import io.highwater.broker.inspection.DirectoryDevice;
 import io.highwater.broker.inspection.HealthAnswer;
 import io.highwater.broker.inspection.NewReplicasField;
 import io.highwater.broker.partition.Partition;
+import io.highwater.broker.peer.LeaderChangeField;
 import io.highwater.broker.replicas.ArrivingReplica;
 import io.highwater.broker.replicas.DirectoryView;
+import io.highwater.broker.replicas.LeaderChanges;
 import io.highwater.broker.replicas.Partitions;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.SupportedFeatures;
@@ -36,7 +38,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Returns the replicas in each log directory, and their sizes. Runs on a disk worker. v4: total and free space of the
- * disks. Other brokers also get a {@link HealthAnswer}, and each {@link DirectoryDevice}.
+ * disks. Other brokers also get a {@link HealthAnswer}, and each {@link DirectoryDevice}. The balancer's
+ * {@link LeaderChangeField} is answered instead of all that.
  */
 public final class DescribeLogDirsHandler implements ApiHandler<DescribeLogDirsRequestData> {
     /** The end of the client id with which brokers ask each other whether they are well. */
@@ -62,7 +65,10 @@ public final class DescribeLogDirsHandler implements ApiHandler<DescribeLogDirsR
     static AccessRule<DescribeLogDirsRequestData> access() {
         AccessRule<DescribeLogDirsRequestData> describe = AccessRule.cluster(AclOperation.DESCRIBE);
         AccessRule<DescribeLogDirsRequestData> ofBrokers = describe.unlessOnCluster(AclOperation.CLUSTER_ACTION);
-        return (request, body) -> (asksForHealth(request) ? ofBrokers : describe).check(request, body);
+        AccessRule<DescribeLogDirsRequestData> onlyBrokers = AccessRule.cluster(AclOperation.CLUSTER_ACTION);
+        return (request, body) -> LeaderChangeField.read(body.unknownTaggedFields()) != null
+                ? onlyBrokers.check(request, body)
+                : (asksForHealth(request) ? ofBrokers : describe).check(request, body);
     }
 
     private static boolean isOfBroker(ClientRequest request) {
@@ -75,6 +81,10 @@ public final class DescribeLogDirsHandler implements ApiHandler<DescribeLogDirsR
 
     @Override
     public Future<@Nullable ApiMessage> handle(ApiRequest request, DescribeLogDirsRequestData body) {
+        LeaderChangeField change = LeaderChangeField.read(body.unknownTaggedFields());
+        if (change != null) {
+            return prepare(change);
+        }
         if (asksForHealth(request)) {
             return Future.succeededFuture(health());
         }
@@ -88,6 +98,15 @@ public final class DescribeLogDirsHandler implements ApiHandler<DescribeLogDirsR
                 response.results().add(result);
             }
             return isOfBroker(request) ? NewReplicasField.addTo(health.get().addTo(response)) : response;
+        });
+    }
+
+    private Future<@Nullable ApiMessage> prepare(LeaderChangeField change) {
+        var leaders = new LeaderChanges(partitions, task -> disk.after(0, "prepare a change of leaders", task::run));
+        return Future.fromCompletionStage(leaders.prepare(change)).map(answer -> {
+            DescribeLogDirsResponseData response = new DescribeLogDirsResponseData();
+            response.unknownTaggedFields().add(answer.write());
+            return response;
         });
     }
 

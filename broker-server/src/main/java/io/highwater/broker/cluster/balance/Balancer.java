@@ -12,6 +12,7 @@ import io.highwater.broker.cluster.balance.plan.PartitionFacts;
 import io.highwater.broker.cluster.balance.state.CurrentMoves;
 import io.highwater.broker.cluster.balance.state.StoredMoves;
 import io.highwater.broker.config.LiveConfig;
+import io.highwater.broker.peer.LeaderChangeField;
 import io.highwater.broker.peer.PeerRequests;
 import io.highwater.controlplane.BrokerView;
 import io.highwater.controlplane.ClusterImage;
@@ -30,7 +31,9 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -277,7 +280,11 @@ public final class Balancer implements ImageListener, AutoCloseable {
                 .limit(MAX_ENDED_FACTORS)
                 .forEach(request -> ended.put(request.name(), null));
         if (round.balanced()) {
-            controller.elect(round.elect());
+            for (List<PartitionFacts> some : round.elect().stream()
+                    .gather(Gatherers.windowFixed(LeaderChangeField.MAX_PARTITIONS))
+                    .toList()) {
+                controller.elect(reader.prepareLeaderChange(some));
+            }
             ended.put(
                     StoredMoves.BALANCE,
                     status.problems().isEmpty()
@@ -291,11 +298,12 @@ public final class Balancer implements ImageListener, AutoCloseable {
     }
 
     private void reassign(Round round) throws InterruptedException {
+        List<Move> start = withPreparedLeaders(round.start());
         List<PartitionFacts> all = new ArrayList<>(round.cancel());
-        round.start().forEach(move -> all.add(move.partition()));
+        start.forEach(move -> all.add(move.partition()));
         Function<PartitionFacts, @Nullable String> refusal;
         try {
-            Map<TopicPartition, String> refused = controller.reassign(round.start(), round.cancel());
+            Map<TopicPartition, String> refused = controller.reassign(start, round.cancel());
             refusal = partition -> refused.get(new TopicPartition(partition.topic(), partition.index()));
         } catch (BalanceException e) {
             refusal = partition -> e.getMessage();
@@ -307,7 +315,7 @@ public final class Balancer implements ImageListener, AutoCloseable {
             }
         }
         round.cancel().forEach(partition -> LOG.info("cancelling the move of {}", partition.name()));
-        for (Move move : round.start()) {
+        for (Move move : start) {
             if (!move.adding().isEmpty() || move.changesFactor()) {
                 PartitionFacts partition = move.partition();
                 LOG.info(
@@ -318,6 +326,26 @@ public final class Balancer implements ImageListener, AutoCloseable {
                         move.bytes());
             }
         }
+    }
+
+    /** A move that only removes replicas changes the leader at once. In any other, the leader itself picks the moment. */
+    private List<Move> withPreparedLeaders(List<Move> moves) throws InterruptedException {
+        Predicate<Move> deposes = move -> move.adding().isEmpty()
+                && move.removing().contains(move.partition().leader());
+        Set<PartitionFacts> ready = Set.copyOf(reader.prepareLeaderChange(moves.stream()
+                .filter(deposes)
+                .map(Move::partition)
+                .limit(LeaderChangeField.MAX_PARTITIONS)
+                .toList()));
+        List<Move> prepared = new ArrayList<>();
+        for (Move move : moves) {
+            if (!deposes.test(move) || ready.contains(move.partition())) {
+                prepared.add(move);
+            } else {
+                scheduler.onRefused(move.partition(), "the followers lack acknowledged records", clock.monotonicMs());
+            }
+        }
+        return prepared;
     }
 
     private static void logProblems(MoveStatus status, MoveStatus before) {

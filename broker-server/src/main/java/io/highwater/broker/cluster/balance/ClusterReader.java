@@ -13,6 +13,7 @@ import io.highwater.broker.config.TopicSettings;
 import io.highwater.broker.inspection.DirectoryDevice;
 import io.highwater.broker.inspection.HealthAnswer;
 import io.highwater.broker.inspection.NewReplicasField;
+import io.highwater.broker.peer.LeaderChangeField;
 import io.highwater.broker.peer.PeerRequest;
 import io.highwater.broker.peer.PeerRequests;
 import io.highwater.controlplane.BrokerView;
@@ -23,6 +24,7 @@ import io.highwater.scheduling.Clock;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -32,6 +34,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -106,7 +109,7 @@ final class ClusterReader {
     /** The metadata are read last, so that a plan is for the replicas as they are now. */
     ClusterState read() throws InterruptedException {
         Map<Integer, DescribeLogDirsResponseData> directories =
-                ask(surveys, new DescribeLogDirsRequestData().setTopics(null));
+                ask(surveys, id -> new DescribeLogDirsRequestData().setTopics(null));
         Map<TopicPartition, Map<Integer, Long>> sizes = new HashMap<>();
         directories.forEach((id, response) -> addSizes(id, response, sizes));
         ClusterImage now = image.get();
@@ -137,11 +140,43 @@ final class ClusterReader {
     /** What the brokers that can lead say of themselves now. Those that do not answer are missing. */
     Map<Integer, StopCheck.Said> health() throws InterruptedException {
         Map<Integer, StopCheck.Said> said = new HashMap<>();
-        ask(pings, new DescribeLogDirsRequestData().setTopics(new DescribableLogDirTopicCollection()))
+        ask(pings, id -> new DescribeLogDirsRequestData().setTopics(new DescribableLogDirTopicCollection()))
                 .forEach((id, response) -> said.put(id, said(response)));
         String refusal = StopCheck.refusesLoginOf(config.current().nodeId());
         pings.refusingBrokers().forEach(id -> said.putIfAbsent(id, new StopCheck.Said(refusal, Set.of())));
         return said;
+    }
+
+    /**
+     * Asks the leaders of at most {@link LeaderChangeField#MAX_PARTITIONS} partitions to prepare for a change of leader.
+     * Returns those that are ready, for some seconds. A Kafka or an older release cannot prepare, and counts as ready.
+     */
+    List<PartitionFacts> prepareLeaderChange(List<PartitionFacts> partitions) throws InterruptedException {
+        Map<Integer, DescribeLogDirsRequestData> requests = new HashMap<>();
+        partitions.stream()
+                .collect(Collectors.groupingBy(
+                        PartitionFacts::leader, Collectors.mapping(ClusterReader::nameOf, Collectors.toList())))
+                .forEach((leader, names) -> {
+                    var request = new DescribeLogDirsRequestData().setTopics(new DescribableLogDirTopicCollection());
+                    request.unknownTaggedFields().add(new LeaderChangeField(0, names).write());
+                    requests.put(leader, request);
+                });
+        Set<TopicPartition> ready = new HashSet<>();
+        ask(surveys, requests::get).forEach((leader, response) -> {
+            LeaderChangeField answer = LeaderChangeField.read(response.unknownTaggedFields());
+            if (answer != null) {
+                ready.addAll(answer.partitions());
+            } else if (response.errorCode() == Errors.NONE.code()) {
+                partitions.stream().filter(each -> each.leader() == leader).forEach(each -> ready.add(nameOf(each)));
+            }
+        });
+        return partitions.stream()
+                .filter(each -> each.leader() == PartitionView.NO_LEADER || ready.contains(nameOf(each)))
+                .toList();
+    }
+
+    private static TopicPartition nameOf(PartitionFacts partition) {
+        return new TopicPartition(partition.topic(), partition.index());
     }
 
     static StopCheck.Said said(DescribeLogDirsResponseData response) {
@@ -277,11 +312,13 @@ final class ClusterReader {
     }
 
     /** The responses of the brokers that can lead. One that is missing shows in the status as a silent broker. */
-    private Map<Integer, DescribeLogDirsResponseData> ask(PeerRequests peers, DescribeLogDirsRequestData request)
+    private Map<Integer, DescribeLogDirsResponseData> ask(
+            PeerRequests peers, IntFunction<@Nullable DescribeLogDirsRequestData> requests)
             throws InterruptedException {
         Map<Integer, Future<DescribeLogDirsResponseData>> asked = new HashMap<>();
         for (BrokerView broker : image.get().brokers()) {
-            if (broker.active()) {
+            DescribeLogDirsRequestData request = requests.apply(broker.id());
+            if (broker.active() && request != null) {
                 asked.put(
                         broker.id(),
                         peers.send(broker.id(), PeerRequest.of(request, DescribeLogDirsResponseData.class))

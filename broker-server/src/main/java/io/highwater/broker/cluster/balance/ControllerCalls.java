@@ -50,9 +50,6 @@ final class ControllerCalls implements ImageListener {
     /** Another change may have replaced the one that is waited for. */
     private static final long VISIBLE_MS = 3_000;
 
-    /** The controller writes at most 10,000 records for one request. */
-    private static final int MAX_ELECTIONS = 1_000;
-
     private final ControlPlane controlPlane;
     private final Clock clock;
 
@@ -148,17 +145,18 @@ final class ControllerCalls implements ImageListener {
 
     /** A partition whose preferred replica cannot lead just now keeps its leader. */
     void elect(List<PartitionFacts> partitions) throws BalanceException, InterruptedException {
-        for (int from = 0; from < partitions.size(); from += MAX_ELECTIONS) {
-            ElectLeadersRequestData request = new ElectLeadersRequestData()
-                    .setElectionType(ElectionType.PREFERRED.value)
-                    .setTimeoutMs(TIMEOUT_MS);
-            partitions.subList(from, Math.min(partitions.size(), from + MAX_ELECTIONS)).stream()
-                    .collect(Collectors.groupingBy(
-                            PartitionFacts::topic, Collectors.mapping(PartitionFacts::index, Collectors.toList())))
-                    .forEach((topic, indexes) -> request.topicPartitions()
-                            .add(new TopicPartitions().setTopic(topic).setPartitions(indexes)));
-            check(((ElectLeadersResponseData) ask(request)).errorCode(), null);
+        if (partitions.isEmpty()) {
+            return;
         }
+        ElectLeadersRequestData request = new ElectLeadersRequestData()
+                .setElectionType(ElectionType.PREFERRED.value)
+                .setTimeoutMs(TIMEOUT_MS);
+        partitions.stream()
+                .collect(Collectors.groupingBy(
+                        PartitionFacts::topic, Collectors.mapping(PartitionFacts::index, Collectors.toList())))
+                .forEach((topic, indexes) -> request.topicPartitions()
+                        .add(new TopicPartitions().setTopic(topic).setPartitions(indexes)));
+        check(((ElectLeadersResponseData) ask(request)).errorCode(), null);
     }
 
     void unregister(int broker) throws BalanceException, InterruptedException {

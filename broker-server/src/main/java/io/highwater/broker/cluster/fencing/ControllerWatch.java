@@ -4,6 +4,7 @@ import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.inspection.Condition;
 import io.highwater.broker.peer.HealthFields;
+import io.highwater.broker.peer.LeaderChangeField;
 import io.highwater.broker.peer.Registrations;
 import io.highwater.broker.time.LoopClock;
 import io.highwater.controlplane.BrokerView;
@@ -74,7 +75,8 @@ public final class ControllerWatch implements AutoCloseable {
         int brokerId = heartbeat.brokerId();
         long brokerEpoch = heartbeat.brokerEpoch();
         HealthReport report = HealthFields.read(heartbeat.unknownTaggedFields(), brokerId);
-        context.runOnContext(onLoop -> note(brokerId, brokerEpoch, report));
+        LeaderChangeField prepared = LeaderChangeField.read(heartbeat.unknownTaggedFields());
+        context.runOnContext(onLoop -> note(brokerId, brokerEpoch, report, prepared));
         if (fencing != null) {
             fencing.onHeartbeat(request, answer);
         }
@@ -86,6 +88,12 @@ public final class ControllerWatch implements AutoCloseable {
             if (body != null && report != null) {
                 body.unknownTaggedFields()
                         .add(HealthFields.write(all.complainOf(brokerId) ? all : all.only(config.nodeId())));
+            }
+            LeaderChangeField question = returns == null || prepared == null || body == null
+                    ? null
+                    : returns.questionFor(brokerId, clock.monotonicMs());
+            if (body != null && question != null) {
+                body.unknownTaggedFields().add(question.write());
             }
             return body;
         });
@@ -103,10 +111,14 @@ public final class ControllerWatch implements AutoCloseable {
         return fencing == null ? List.of() : fencing.conditions();
     }
 
-    private void note(int brokerId, long brokerEpoch, @Nullable HealthReport report) {
+    private void note(
+            int brokerId, long brokerEpoch, @Nullable HealthReport report, @Nullable LeaderChangeField prepared) {
         BrokerView broker = controlPlane.image().broker(brokerId);
         if (broker == null || broker.brokerEpoch() != brokerEpoch) {
             return;
+        }
+        if (returns != null) {
+            returns.onHeartbeat(brokerId, prepared, clock.monotonicMs());
         }
         if (report == null) {
             health.onHeartbeat(brokerId, brokerEpoch, clock.monotonicMs());

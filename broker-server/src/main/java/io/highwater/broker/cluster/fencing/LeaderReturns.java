@@ -1,10 +1,13 @@
 package io.highwater.broker.cluster.fencing;
 
 import io.highwater.broker.config.BrokerConfig;
+import io.highwater.broker.peer.LeaderChangeField;
+import io.highwater.controlplane.BrokerView;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.ControlPlane;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.controlplane.TopicView;
+import io.highwater.replication.LeaderReplica;
 import io.highwater.replication.health.BrokerHistory;
 import io.highwater.replication.health.ClusterHealth;
 import io.vertx.core.Context;
@@ -14,15 +17,25 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Has the controller elect the preferred leaders that {@link ClusterHealth} lets lead again. Used on one event loop. */
+/**
+ * Has the controller elect the preferred leaders that {@link ClusterHealth} lets lead again. It first asks the present
+ * leaders, by a {@link LeaderChangeField}, so that no record with {@code acks=1} is lost. Used on one event loop.
+ */
 final class LeaderReturns {
     /** As in Kafka. If there are more, they follow at the next tick. */
-    private static final int MAX_ELECTIONS = 1_000;
+    private static final int MAX_ELECTIONS = LeaderChangeField.MAX_PARTITIONS;
+
+    /** A later answer does not count, because the leader may acknowledge again before it learns of the election. */
+    private static final long ANSWER_MS = LeaderReplica.SUCCESSOR_EXPECTED_MS / 2;
 
     private static final long LOOK_EVERY_MS = 5_000;
     private static final Logger LOG = LoggerFactory.getLogger(LeaderReturns.class);
@@ -33,6 +46,18 @@ final class LeaderReturns {
     private final long everyMs;
     private long nextLookMs;
     private boolean isLooking;
+
+    /** Whether the last look has reached its limit, and whether it has had an election since. */
+    private boolean isFull;
+
+    private boolean hasMore;
+
+    /** By the present leader. Any thread. */
+    private final Map<Integer, Question> questions = new ConcurrentHashMap<>();
+
+    /** @param sentAtMs of the first response with it; null before that */
+    private record Question(
+            LeaderChangeField field, @Nullable Long sentAtMs) {}
 
     LeaderReturns(Context context, ControlPlane controlPlane, ClusterHealth health, BrokerConfig config, long nowMs) {
         this.context = context;
@@ -55,40 +80,89 @@ final class LeaderReturns {
     }
 
     void onTick(long nowMs) {
-        if (isLooking || nowMs < nextLookMs) {
+        ClusterImage image = controlPlane.image();
+        questions.entrySet().removeIf(each -> {
+            BrokerView leader = image.broker(each.getKey());
+            return leader == null || leader.fenced() || isLate(each.getValue(), nowMs);
+        });
+        if (isLooking || (nowMs < nextLookMs && !(hasMore && questions.isEmpty()))) {
             return;
         }
         nextLookMs = nowMs + everyMs;
+        hasMore = false;
         Map<Integer, Set<Integer>> brokers = health.mayLeadAgain(nowMs);
         if (brokers.isEmpty() || !controlPlane.isActiveController()) {
+            questions.clear();
             return;
         }
         isLooking = true;
-        context.executeBlocking(() -> awaiting(controlPlane.image(), brokers), false)
-                .compose(this::elect)
-                .onComplete(elected -> {
-                    isLooking = false;
-                    if (elected.failed()) {
-                        LOG.info(
-                                "Preferred leaders are not elected: {}",
-                                elected.cause().toString());
-                    } else if (elected.result() == MAX_ELECTIONS) {
-                        nextLookMs = nowMs;
+        context.executeBlocking(() -> awaiting(image, brokers), false).onComplete(found -> {
+            isLooking = false;
+            if (found.failed()) {
+                LOG.warn("Preferred leaders cannot be found", found.cause());
+            } else {
+                ask(found.result());
+            }
+        });
+    }
+
+    private void ask(List<PartitionView> found) {
+        isFull = found.size() == MAX_ELECTIONS;
+        found.stream()
+                .collect(Collectors.groupingBy(
+                        PartitionView::leader, Collectors.mapping(PartitionView::topicPartition, Collectors.toList())))
+                .forEach((leader, names) -> {
+                    if (leader == PartitionView.NO_LEADER) {
+                        elect(names);
+                    } else {
+                        long id = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
+                        questions.putIfAbsent(leader, new Question(new LeaderChangeField(id, names), null));
                     }
                 });
     }
 
-    private Future<Integer> elect(List<TopicPartition> partitions) {
-        if (partitions.isEmpty()) {
-            return Future.succeededFuture(0);
-        }
-        LOG.info("The preferred leaders of {} partitions lead again, such as {}", partitions.size(), partitions.get(0));
-        return Future.fromCompletionStage(controlPlane.electPreferred(partitions), context)
-                .map(partitions.size());
+    /** What the response to a heartbeat asks of this broker; null for nothing. Any thread. */
+    @Nullable
+    LeaderChangeField questionFor(int brokerId, long nowMs) {
+        Question open = questions.computeIfPresent(
+                brokerId, (same, asked) -> asked.sentAtMs == null ? new Question(asked.field, nowMs) : asked);
+        return open == null ? null : open.field;
     }
 
-    private static List<TopicPartition> awaiting(ClusterImage image, Map<Integer, Set<Integer>> brokers) {
-        List<TopicPartition> found = new ArrayList<>();
+    /** @param answer null if the broker is a Kafka or an older release, whose partitions move unprepared */
+    void onHeartbeat(int brokerId, @Nullable LeaderChangeField answer, long nowMs) {
+        Question open = questions.get(brokerId);
+        if (open != null && !isLate(open, nowMs) && (answer == null || answer.id() == open.field.id())) {
+            questions.remove(brokerId);
+            ClusterImage image = controlPlane.image();
+            Set<TopicPartition> ready = Set.copyOf((answer == null ? open.field : answer).partitions());
+            elect(open.field.partitions().stream()
+                    .filter(name -> ready.contains(name) && isLedBy(brokerId, name, image))
+                    .toList());
+        }
+    }
+
+    private static boolean isLedBy(int brokerId, TopicPartition name, ClusterImage image) {
+        PartitionView partition = image.partition(name.topic(), name.partition());
+        return partition != null && partition.leader() == brokerId;
+    }
+
+    private static boolean isLate(Question question, long nowMs) {
+        return question.sentAtMs != null && nowMs - question.sentAtMs > ANSWER_MS;
+    }
+
+    private void elect(List<TopicPartition> partitions) {
+        if (partitions.isEmpty()) {
+            return;
+        }
+        LOG.info("The preferred leaders of {} partitions lead again, such as {}", partitions.size(), partitions.get(0));
+        Future.fromCompletionStage(controlPlane.electPreferred(partitions), context)
+                .onSuccess(elected -> hasMore = isFull)
+                .onFailure(cause -> LOG.info("Preferred leaders are not elected: {}", cause.toString()));
+    }
+
+    private static List<PartitionView> awaiting(ClusterImage image, Map<Integer, Set<Integer>> brokers) {
+        List<PartitionView> found = new ArrayList<>();
         for (TopicView topic : image.topics()) {
             for (PartitionView partition : topic.partitions()) {
                 int preferred = partition.replicas().get(0);
@@ -99,7 +173,7 @@ final class LeaderReturns {
                         && partition.inSyncReplicas().contains(preferred)
                         && !partition.isHandedOver(preferred)
                         && found.size() < MAX_ELECTIONS) {
-                    found.add(partition.topicPartition());
+                    found.add(partition);
                 }
             }
         }

@@ -3,9 +3,11 @@ package io.highwater.broker.replicas.health;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.LiveConfig;
 import io.highwater.broker.peer.HealthFields;
+import io.highwater.broker.peer.LeaderChangeField;
 import io.highwater.broker.peer.PeerRequest;
 import io.highwater.broker.peer.PeerRequests;
 import io.highwater.broker.peer.Registrations;
+import io.highwater.broker.replicas.LeaderChanges;
 import io.highwater.broker.replicas.Partitions;
 import io.highwater.broker.replicas.diskwatch.DiskWatch;
 import io.highwater.controlplane.BrokerView;
@@ -23,6 +25,7 @@ import io.highwater.scheduling.Repeater;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -46,6 +49,11 @@ public final class HealthWatch implements LocalBroker, AutoCloseable {
     private final PeerRequests requests;
     private final OwnReplicas replicas;
     private final HealthLog log;
+    private final LeaderChanges leaderChanges;
+
+    /** The id of the controller's last question about a change of leaders. */
+    private volatile long askedChange = LeaderChangeField.NONE.id();
+
     private @Nullable Repeater thread;
     private Consumer<Boolean> turnClientsAway = away -> {};
     private Runnable disconnectClients = () -> {};
@@ -82,6 +90,7 @@ public final class HealthWatch implements LocalBroker, AutoCloseable {
         this.requests = detectors.requests();
         this.replicas = new OwnReplicas(nodeId, partitions, controlPlane, workers);
         this.log = new HealthLog(warn);
+        this.leaderChanges = new LeaderChanges(partitions, workers);
     }
 
     /**
@@ -94,6 +103,7 @@ public final class HealthWatch implements LocalBroker, AutoCloseable {
         disconnectClients = newDisconnectClients;
         turnClientsAway = newTurnClientsAway;
         disks.start();
+        controlPlane.lifecycle().attach(LeaderChangeField.NONE.write());
         report(Verdict.WELL);
         int sessionTimeoutMs = config.current().getInt("broker.session.timeout.ms");
         HealthLoop loop = new HealthLoop(
@@ -122,7 +132,22 @@ public final class HealthWatch implements LocalBroker, AutoCloseable {
             lastImage = image;
             own.history().onBrokers(Registrations.of(image), nowMs);
         }
+        prepareLeaderChange();
         return loop.onTick(config.current().watchesLinks(), nowMs);
+    }
+
+    /** The controller repeats its question in each response until it has the answer. */
+    private void prepareLeaderChange() {
+        LeaderChangeField asked = Objects.requireNonNullElse(
+                LeaderChangeField.read(controlPlane.lifecycle().received()), LeaderChangeField.NONE);
+        if (asked.id() != askedChange) {
+            askedChange = asked.id();
+            var unused = leaderChanges.prepare(asked).thenAccept(answer -> {
+                if (answer.id() == askedChange) {
+                    controlPlane.lifecycle().attach(answer.write());
+                }
+            });
+        }
     }
 
     @Override
