@@ -145,7 +145,10 @@ abstract class IndexComparison {
         }
         byte[] bytes = all.toByteArray();
         int end = bytes.length - bytes.length % entryBytes;
-        if (end < bytes.length && !segment.active()) {
+        // A read that meets the trimming of a new sealed segment can end at any page.
+        if (end < bytes.length
+                && !segment.active()
+                && segment.file(kind).toFile().length() == bytes.length) {
             fail("ends inside an entry", segment.baseOffset());
         }
         while (end > 0 && isZeroBefore(bytes, end)) {
