@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What a {@link QuotaCallback} has last said about the client of one connection. Nothing waits for the plugin: its last
- * answer holds until the next one is there. Used on the event loop of the connection.
+ * answer holds until the next one is there. If that one differs, the bytes since its question count at the new rate, as
+ * if the plugin had answered at once. Used on the event loop of the connection.
  */
 final class CallbackLimits {
     /** A connection in use asks again after this time. */
@@ -35,6 +36,12 @@ final class CallbackLimits {
     /** Null before the first answer. */
     private @Nullable Map<QuotaKind, QuotaLimit> limits;
 
+    private long produceBytesOfOpen;
+    private long fetchBytesOfOpen;
+
+    /** The bytes that have moved while the plugin was asked. */
+    record Change(long produceBytes, long fetchBytes) {}
+
     CallbackLimits(QuotaCallback callback) {
         this.callback = callback;
     }
@@ -50,13 +57,24 @@ final class CallbackLimits {
         bytesSinceQuestion += bytes;
     }
 
-    /** Takes an answer that has arrived, and asks again if that is due. Returns whether the limits have changed. */
-    boolean refresh(long nowNanos) {
-        boolean changed = false;
+    /** These bytes count towards a quota. */
+    void onCounted(long produceBytes, long fetchBytes) {
+        if (open != null) {
+            produceBytesOfOpen += produceBytes;
+            fetchBytesOfOpen += fetchBytes;
+        }
+    }
+
+    /** Takes an answer that has arrived, and asks again if that is due. Returns null unless the limits have changed. */
+    @Nullable
+    Change refresh(long nowNanos) {
+        Change change = null;
         if (open != null && open.isDone()) {
             Map<QuotaKind, QuotaLimit> answer =
                     open.isCompletedExceptionally() ? Objects.requireNonNullElse(limits, Map.of()) : open.join();
-            changed = !answer.equals(limits);
+            change = answer.equals(limits) ? null : new Change(produceBytesOfOpen, fetchBytesOfOpen);
+            produceBytesOfOpen = 0;
+            fetchBytesOfOpen = 0;
             limits = answer;
             open = null;
         }
@@ -65,11 +83,7 @@ final class CallbackLimits {
             open = question.ask();
             dueNanos = nowNanos + MAX_AGE_NANOS;
         }
-        return changed;
-    }
-
-    boolean areKnown() {
-        return limits != null;
+        return change;
     }
 
     @Nullable

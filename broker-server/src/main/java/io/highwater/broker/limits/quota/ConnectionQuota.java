@@ -49,11 +49,6 @@ public final class ConnectionQuota {
     private final ClientRates rates;
     private final @Nullable CallbackLimits byCallback;
 
-    /** Bytes before the first answer of the callback, which count when it is there. */
-    private long uncountedProduceBytes;
-
-    private long uncountedFetchBytes;
-
     /** Those that the fields below are made of; null while no client has a quota. */
     private @Nullable Active active;
 
@@ -154,10 +149,11 @@ public final class ConnectionQuota {
         if (!isOfBroker() && (request.api().clusterAction || isFollower(body))) {
             checkBroker(request);
         }
+        if (byCallback != null && body instanceof ProduceRequestData) {
+            byCallback.onCounted(sizeBytes, 0);
+        }
         if (isOfBroker()) {
             held = false;
-        } else if (awaitsCallback() && body instanceof ProduceRequestData) {
-            uncountedProduceBytes += sizeBytes;
         } else if (produce != null && body instanceof ProduceRequestData) {
             hold(produce.take(sizeBytes, nowNanos), nowNanos);
         } else if (fetch != null && body instanceof FetchRequestData wanted) {
@@ -185,13 +181,13 @@ public final class ConnectionQuota {
         time = now.share(QuotaKind.REQUEST, quotas.of(QuotaKind.REQUEST, name, clientId));
     }
 
-    private boolean awaitsCallback() {
-        return byCallback != null && !byCallback.areKnown();
-    }
-
     /** With new limits, the wait is what the client's debt takes at the new rate. */
     private void followCallback(long nowNanos) {
-        if (byCallback == null || active == null || isOfBroker() || !byCallback.refresh(nowNanos)) {
+        if (byCallback == null || active == null || isOfBroker()) {
+            return;
+        }
+        CallbackLimits.Change change = byCallback.refresh(nowNanos);
+        if (change == null) {
             return;
         }
         produce = active.share(QuotaKind.PRODUCE, byCallback.of(QuotaKind.PRODUCE));
@@ -199,13 +195,11 @@ public final class ConnectionQuota {
         time = active.share(QuotaKind.REQUEST, byCallback.of(QuotaKind.REQUEST));
         held = false;
         if (produce != null && produces) {
-            hold(produce.take((double) uncountedProduceBytes, nowNanos), nowNanos);
+            hold(produce.take((double) change.produceBytes(), nowNanos), nowNanos);
         }
         if (fetch != null && fetches) {
-            hold(fetch.take((double) uncountedFetchBytes, nowNanos), nowNanos);
+            hold(fetch.take((double) change.fetchBytes(), nowNanos), nowNanos);
         }
-        uncountedProduceBytes = 0;
-        uncountedFetchBytes = 0;
     }
 
     /** A client that only pretends to be a broker has its quota. So has a broker, until a plugin has answered. */
@@ -249,18 +243,18 @@ public final class ConnectionQuota {
         if (active == null || isOfBroker()) {
             return -1;
         }
-        followCallback(nowNanos);
+        boolean isFetch = answer instanceof FetchResponseData || answer instanceof ShareFetchResponseData;
+        long bytes = answer != null && isFetch && (byCallback != null || fetch != null) ? recordBytes(answer) : 0;
+        if (byCallback != null) {
+            byCallback.onBytes(bytes);
+            followCallback(nowNanos);
+            byCallback.onCounted(0, bytes);
+        }
         if (answer == null) {
             return leftNanos(nowNanos);
         }
-        boolean isFetch = answer instanceof FetchResponseData || answer instanceof ShareFetchResponseData;
-        if (byCallback != null && isFetch) {
-            byCallback.onBytes(recordBytes(answer));
-        }
-        if (awaitsCallback() && isFetch) {
-            uncountedFetchBytes += recordBytes(answer);
-        } else if (fetch != null && isFetch) {
-            hold(fetch.take((double) recordBytes(answer), nowNanos), nowNanos);
+        if (fetch != null && isFetch) {
+            hold(fetch.take((double) bytes, nowNanos), nowNanos);
         }
         hold(TimeUnit.MILLISECONDS.toNanos(ThrottleTime.byController(answer)), nowNanos);
         long leftNanos = leftNanos(nowNanos);
