@@ -119,8 +119,8 @@ public final class ConnectionLimits implements FileLoan.Lender {
     }
 
     @Override
-    public void setPaused(boolean isPaused) {
-        queue.setPaused(isPaused);
+    public void setPaused(FileLoan.Paused listeners) {
+        queue.setPaused(listeners);
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.highwater.broker.net.ConnectionLimits.Limits;
 import io.highwater.broker.net.ConnectionLimits.OfListener;
 import io.highwater.scheduling.Clock;
 import io.highwater.scheduling.RateBucket;
+import io.highwater.storage.segment.FileLoan.Paused;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -38,7 +39,7 @@ final class ConnectionQueue {
     private final Clock clock;
     private Limits limits;
     private Rate rate;
-    private boolean isPaused;
+    private Paused paused = Paused.NONE;
     /** Changed under the lock, and read without it before each read of a socket. */
     private final AtomicInteger open = new AtomicInteger();
 
@@ -170,7 +171,7 @@ final class ConnectionQueue {
                 tasks.add(next::admit);
             }
             boolean before = accepting;
-            accepting = waiting.isEmpty() && (!isPaused || own.ofBrokers());
+            accepting = waiting.isEmpty() && (own.ofBrokers() ? paused != Paused.ALL : paused == Paused.NONE);
             // Repeated while the listener should not accept, because Netty accepts again after an error.
             if (!before || !accepting) {
                 tasks.add(onAccepting);
@@ -246,10 +247,10 @@ final class ConnectionQueue {
         admitWaiting();
     }
 
-    /** While paused, only the listeners of nodes accept. The sockets that the others have accepted are still admitted. */
-    void setPaused(boolean paused) {
+    /** The sockets that these listeners have accepted are still admitted. */
+    void setPaused(Paused which) {
         synchronized (this) {
-            isPaused = paused;
+            paused = which;
         }
         admitWaiting();
     }

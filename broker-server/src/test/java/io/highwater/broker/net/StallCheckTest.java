@@ -79,6 +79,22 @@ class StallCheckTest {
     }
 
     @Test
+    void aClientThatDoesNotReadIsClosedOnceOthersNeedItsSegments() throws Exception {
+        AtomicBoolean isWanted = new AtomicBoolean();
+        AtomicBoolean isReleased = new AtomicBoolean();
+        network.connect().send(1, new FetchRequestData(), Messages.FETCH);
+        LeasedRecords records = LeasedRecords.mapped(Messages.direct(new byte[50_000_000]), () -> isReleased.set(true));
+        network.nextCall().promise().complete(Messages.fetch(records.wantedBackWhen(isWanted::get)));
+        network.clock.skipUntil(STALL_MS, () -> network.clock.timersOf(STALL_MS) > 5);
+        assertThat(isReleased).isFalse();
+
+        isWanted.set(true);
+
+        network.clock.skipUntil(STALL_MS, isReleased::get);
+        assertThat(network.log.lines()).singleElement().asString().contains("hold 1 of the open segments");
+    }
+
+    @Test
     void aSlowReaderStaysAlthoughOthersWait() throws Exception {
         WireClient slow = askForLargeResponse();
         waitFor(network.responses);

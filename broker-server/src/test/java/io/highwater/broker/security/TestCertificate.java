@@ -1,7 +1,15 @@
 package io.highwater.broker.security;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.CertificateFactory;
 import java.util.Map;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
 
 /**
  * A key with its certificate, in two forms, and the authority that a holder of it trusts.
@@ -43,5 +51,20 @@ public record TestCertificate(Path pem, Path pkcs12, Path trusted) {
     /** Kafka's settings for a client that trusts the authority and shows no certificate. */
     public Map<String, String> trustSettings() {
         return Map.of("ssl.truststore.type", "PEM", "ssl.truststore.location", trusted.toString());
+    }
+
+    /** For a client that trusts the authority and shows no certificate. */
+    public SSLContext trustingContext() throws GeneralSecurityException, IOException {
+        KeyStore store = KeyStore.getInstance("PKCS12");
+        store.load(null, null);
+        try (InputStream in = Files.newInputStream(trusted)) {
+            store.setCertificateEntry(
+                    "authority", CertificateFactory.getInstance("X.509").generateCertificate(in));
+        }
+        TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        trust.init(store);
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(null, trust.getTrustManagers(), null);
+        return context;
     }
 }

@@ -20,27 +20,33 @@ import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.requests.RequestHeader;
 import org.apache.kafka.common.requests.RequestUtils;
 
-/** A connection that has logged in with PLAIN, and reads only what it is told to. */
+/** A connection that reads only what it is told to. */
 final class RawConnection implements Closeable {
     static final int CLOSED = -1;
     static final int SILENT = -2;
 
     private static final int TIMEOUT_MS = 120_000;
 
-    private final Socket socket = new Socket();
+    private final Socket socket;
     private final DataInputStream in;
 
-    /** The password is the name. */
+    /** Logs in with PLAIN. The password is the name. */
     RawConnection(int port, String user) throws IOException {
-        socket.setReceiveBufferSize(4 << 10);
-        socket.setTcpNoDelay(true);
-        socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), TIMEOUT_MS);
-        in = new DataInputStream(socket.getInputStream());
+        this(new Socket(), port);
         call(new SaslHandshakeRequestData().setMechanism("PLAIN"), 1);
         call(
                 new SaslAuthenticateRequestData()
                         .setAuthBytes(("\0" + user + "\0" + user).getBytes(StandardCharsets.UTF_8)),
                 1);
+    }
+
+    /** Without a login. */
+    RawConnection(Socket unconnected, int port) throws IOException {
+        socket = unconnected;
+        socket.setReceiveBufferSize(4 << 10);
+        socket.setTcpNoDelay(true);
+        socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), TIMEOUT_MS);
+        in = new DataInputStream(socket.getInputStream());
     }
 
     @SuppressWarnings("TypeParameterUnusedInFormals")

@@ -34,6 +34,7 @@ public final class NodeProcess implements AutoCloseable {
     private String classPath = program.classPath();
     private @Nullable ChildProcess process;
     private int consoleBytesAtStart;
+    private List<String> wrapper = List.of();
 
     /** Begins with no settings. The first of the ports is for clients. */
     NodeProcess(int id, Path directory, Map<String, Integer> ports, List<String> javaOptions) {
@@ -42,6 +43,11 @@ public final class NodeProcess implements AutoCloseable {
         this.ports = ports;
         this.javaOptions = javaOptions;
         write(settingsFile(), "");
+    }
+
+    /** Its {@code ulimit -n} from the next start on. Needs Linux. */
+    public void limitOpenFiles(int files) {
+        wrapper = List.of("prlimit", "--nofile=" + files);
     }
 
     public int id() {
@@ -201,6 +207,7 @@ public final class NodeProcess implements AutoCloseable {
 
     private void run(List<String> wordsBeforeSettings, String... options) {
         List<String> command = ShortLivedJvm.command(classPath, "-Xmx512m");
+        command.addAll(0, wrapper);
         command.addAll(javaOptions);
         command.addAll(wordsBeforeSettings);
         command.add(settingsFile().toString());

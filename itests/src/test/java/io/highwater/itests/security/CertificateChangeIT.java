@@ -7,21 +7,17 @@ import io.highwater.broker.security.TestCertificate;
 import io.highwater.broker.security.TestCertificates;
 import io.highwater.itests.rig.Program;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
-import javax.net.ssl.TrustManagerFactory;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.config.ConfigResource;
@@ -93,7 +89,7 @@ class CertificateChangeIT {
     private static void awaitServed(SecuredCluster cluster, TestCertificate certificate) throws Exception {
         KeyStore store = KeyStore.getInstance(certificate.pkcs12().toFile(), TestCertificates.PASSWORD.toCharArray());
         Certificate expected = store.getCertificate(store.aliases().nextElement());
-        SSLContext client = clientOf(certificate.trusted());
+        SSLContext client = certificate.trustingContext();
         int port = Integer.parseInt(cluster.servers("SSL").replaceFirst(".*:", ""));
         SecuredCluster.eventually()
                 .untilAsserted(() -> assertThat(served(client, port)).isEqualTo(expected));
@@ -104,19 +100,5 @@ class CertificateChangeIT {
                 (SSLSocket) client.getSocketFactory().createSocket(InetAddress.getLoopbackAddress(), port)) {
             return socket.getSession().getPeerCertificates()[0];
         }
-    }
-
-    private static SSLContext clientOf(Path authority) throws GeneralSecurityException, IOException {
-        KeyStore trusted = KeyStore.getInstance("PKCS12");
-        trusted.load(null, null);
-        try (InputStream in = Files.newInputStream(authority)) {
-            trusted.setCertificateEntry(
-                    "authority", CertificateFactory.getInstance("X.509").generateCertificate(in));
-        }
-        TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        trust.init(trusted);
-        SSLContext context = SSLContext.getInstance("TLS");
-        context.init(null, trust.getTrustManagers(), null);
-        return context;
     }
 }

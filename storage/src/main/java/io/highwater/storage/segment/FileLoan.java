@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
 /**
  * Lends the files that connections leave free to segments, and takes them back for new connections. Closing a segment
  * may need a sync, so some files stay free. If a burst uses those up too, the listeners of clients stop accepting
- * until segments are closed. Any thread.
+ * until segments are closed, and a little later those of nodes, which clients may use too. Any thread.
  */
 public final class FileLoan {
     /** If no file comes back for so long, as when a disk hangs, idle connections make room for new ones. */
@@ -24,6 +24,9 @@ public final class FileLoan {
     /** With fewer, the segments that are in use beyond their limit would leave the connections nothing. */
     private static final int MIN_SHARED_FILES = 64;
 
+    /** The listeners of nodes may use so many of the spare files. Twice as many sockets can follow before they pause. */
+    private static final int NODES_OVERDRAFT = OpenSegmentLimit.PASSING_FILES / 4;
+
     private final Lender connections;
     private final OpenSegments segments;
     private final Terms terms;
@@ -33,13 +36,21 @@ public final class FileLoan {
     private volatile boolean isShrinking;
 
     // Guarded by this.
-    private boolean isPaused;
+    private Paused paused = Paused.NONE;
+    private boolean isCheckScheduled;
     private long shrinkAtMs;
 
     /** Since more were borrowed than lent. */
     private int fewestBorrowed = Integer.MAX_VALUE;
 
     private long progressAtMs;
+
+    /** The listeners that accept no connections. */
+    public enum Paused {
+        NONE,
+        OF_CLIENTS,
+        ALL
+    }
 
     /** The connections of a node. */
     public interface Lender {
@@ -49,8 +60,7 @@ public final class FileLoan {
         /** The sockets that have a file now. Takes no lock. */
         int sockets();
 
-        /** While paused, only the listeners of nodes accept. */
-        void setPaused(boolean isPaused);
+        void setPaused(Paused listeners);
 
         /** Closes some idle connections if more than so many are open. */
         void keepWithin(int connections);
@@ -96,12 +106,6 @@ public final class FileLoan {
 
     /** There may be more sockets now. Later checks run on the loop, which is the one that accepts. */
     public synchronized void onSockets(ScheduledExecutorService loop) {
-        if (!isPaused) {
-            check(loop);
-        }
-    }
-
-    private synchronized void check(ScheduledExecutorService loop) {
         int borrowed = segments.borrowedFiles();
         long nowMs = monotonicMs.getAsLong();
         boolean isInDebt = borrowed > lent();
@@ -116,13 +120,20 @@ public final class FileLoan {
         } else if (nowMs - progressAtMs >= PATIENCE_MS) {
             connections.keepWithin(Math.max(0, files - borrowed));
         }
-        boolean wasPaused = isPaused;
-        isPaused = borrowed > Math.max(0, freeFiles()) && connections.sockets() > 0;
-        if (isPaused != wasPaused) {
-            connections.setPaused(isPaused);
+        int lacking = connections.sockets() > 0 ? borrowed - Math.max(0, freeFiles()) : 0;
+        Paused before = paused;
+        paused = lacking > NODES_OVERDRAFT ? Paused.ALL : lacking > 0 ? Paused.OF_CLIENTS : Paused.NONE;
+        if (paused != before) {
+            connections.setPaused(paused);
         }
-        if (isPaused) {
-            var unused = loop.schedule(() -> check(loop), CHECK_MS, TimeUnit.MILLISECONDS);
+        if (paused != Paused.NONE && !isCheckScheduled) {
+            isCheckScheduled = true;
+            var unused = loop.schedule(() -> checkAgain(loop), CHECK_MS, TimeUnit.MILLISECONDS);
         }
+    }
+
+    private synchronized void checkAgain(ScheduledExecutorService loop) {
+        isCheckScheduled = false;
+        onSockets(loop);
     }
 }

@@ -20,7 +20,7 @@ public record OpenSegmentLimit(int configured, long maxFiles, LongSupplier openF
     private static final int OTHER_MAPPINGS_PART = 10;
 
     /** For files that are open for a moment, calls to other nodes, and sockets that are not counted yet. */
-    private static final int PASSING_FILES = 128;
+    static final int PASSING_FILES = 128;
 
     private static final int MIN_OTHER_MAPPINGS = 2_000;
     private static final int LINUX_MAX_MAPPINGS = 65_530;
