@@ -42,6 +42,18 @@ public final class ShareErrors {
         return new ApiError(error, cause.messageWithFallback());
     }
 
+    /**
+     * Java's consumer repeats an acknowledgement after a retriable error until its own timeout, which names no cause. So
+     * only the first failed write in a row gives such an error.
+     */
+    static ApiError ofUnstored(ApiError cause, boolean hadFailed) {
+        return hadFailed && isPassing(cause)
+                ? new ApiError(
+                        Errors.UNKNOWN_SERVER_ERROR,
+                        "The acknowledgement is not stored yet: " + cause.messageWithFallback())
+                : ofAcknowledgement(cause);
+    }
+
     static ApiError of(AcknowledgeRefusal refusal) {
         return new ApiError(
                 refusal == AcknowledgeRefusal.NEVER_ACQUIRED ? Errors.INVALID_REQUEST : Errors.INVALID_RECORD_STATE,

@@ -67,6 +67,7 @@ public final class SharePartition {
     private long storedStartOffset;
     private boolean isReading;
     private boolean isWriting;
+    private boolean hasWriteFailed;
     private boolean isWritingDeadLetters;
 
     /** For the first lock that runs out; null if it is not set. */
@@ -280,12 +281,14 @@ public final class SharePartition {
                 .ask(StateRequest.WRITE, ShareState.of(id, epoch, leaderEpoch, update))
                 .thenAccept(answer -> update(tasks -> {
                     isWriting = false;
+                    boolean hadFailed = hasWriteFailed;
+                    hasWriteFailed = answer.error().isFailure();
                     if (answer.error().isSuccess()) {
                         written.onStored(update.version());
                         storedStartOffset = update.startOffset();
                     } else {
                         services.metrics().writeFailed();
-                        pending.failAll(ShareErrors.ofAcknowledgement(answer.error()), tasks);
+                        pending.failAll(ShareErrors.ofUnstored(answer.error(), hadFailed), tasks);
                         onRefused(answer.error(), tasks);
                     }
                 }));
