@@ -8,8 +8,8 @@ import io.highwater.broker.inspection.Condition;
 import io.highwater.broker.inspection.GroupFacts;
 import io.highwater.broker.inspection.NodeFacts;
 import io.highwater.broker.inspection.PartitionName;
-import io.highwater.broker.inspection.journal.LostDeadLetters.Loss;
 import io.highwater.broker.inspection.journal.RefusalReport;
+import io.highwater.broker.inspection.journal.UnwrittenDeadLetters.Loss;
 import io.highwater.broker.observe.http.Json;
 import io.highwater.console.why.WhyReport;
 import io.highwater.console.why.WhyReport.Finding;
@@ -455,7 +455,8 @@ class WhyAtScaleTest {
         cluster.refused = id -> new NodeFacts.RefusedClients(
                 List.of(),
                 List.of(),
-                List.of(new Loss("workers", "orders", "dlq.missing", 5, agoMs + id - 1, "it does not exist")));
+                List.of(new Loss("workers", "orders", "dlq.missing", 5, agoMs + id - 1, "it does not exist")),
+                List.of());
 
         for (WhyReport report : List.of(
                 cluster.why(),

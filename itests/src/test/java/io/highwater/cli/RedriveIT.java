@@ -6,6 +6,7 @@ import static io.highwater.cli.StoredTopics.record;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.harness.OwnThread;
+import io.highwater.itests.rig.Clients;
 import io.highwater.itests.share.ShareGroups;
 import io.highwater.testkit.Fault;
 import io.highwater.testkit.HighwaterTestCluster;
@@ -17,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
+import org.apache.kafka.common.header.Header;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -152,15 +154,20 @@ class RedriveIT {
     void aCopyStandsInForAGoneOriginalOnlyOnRequest() throws Exception {
         topics.cluster.createTopic(jobs, 1);
         write(jobs, "a", "b", "c");
-        topics.write(List.of(
-                letter(letters, "g", jobs, 0, 0, null),
-                letter(letters, "g", jobs, 0, 1, "b"),
-                letter(letters, "g", jobs, 0, 2, "c")));
+        var withHeader = letter(letters, "g", jobs, 0, 1, "b");
+        withHeader.headers().add("schema", new byte[] {7});
+        topics.write(
+                List.of(letter(letters, "g", jobs, 0, 0, null), withHeader, letter(letters, "g", jobs, 0, 2, "c")));
         topics.deleteBefore(jobs, 2);
 
         assertThat(topics.run(3, redrive)).contains("retention has deleted", "offsets 0-1", "--use-copies sends: 1");
         assertThat(topics.run(3, redrive + " --use-copies")).contains("Sent 1 ", "copies from letters");
         assertThat(topics.values(jobs)).containsExactly("c", "c", "b");
+        assertThat(Clients.readAll(topics.cluster.bootstrapServers(), jobs)
+                        .getLast()
+                        .headers())
+                .extracting(Header::key)
+                .containsExactly("schema");
     }
 
     @Test

@@ -1,9 +1,9 @@
 package io.highwater.broker.inspection;
 
 import io.highwater.broker.inspection.journal.KnownCauses;
-import io.highwater.broker.inspection.journal.LostDeadLetters;
 import io.highwater.broker.inspection.journal.PartitionReaders;
 import io.highwater.broker.inspection.journal.RefusalReport;
+import io.highwater.broker.inspection.journal.UnwrittenDeadLetters;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -28,10 +28,18 @@ public record NodeFacts(
 
     /** The requests and connections that it has refused in the last minutes. */
     public record RefusedClients(
-            List<RefusalReport> recent, List<KnownCauses.Cause> causes, List<LostDeadLetters.Loss> deadLetters) {
-        /** Without lost dead letters. */
+            List<RefusalReport> recent,
+            List<KnownCauses.Cause> causes,
+            List<UnwrittenDeadLetters.Loss> deadLetters,
+            List<UnwrittenDeadLetters.Wait> waitingLetters) {
+        /** Also repairs what another node has sent. */
+        public RefusedClients {
+            waitingLetters = waitingLetters == null ? List.of() : waitingLetters;
+        }
+
+        /** Without dead letters. */
         public RefusedClients(List<RefusalReport> recent, List<KnownCauses.Cause> causes) {
-            this(recent, causes, List.of());
+            this(recent, causes, List.of(), List.of());
         }
     }
 

@@ -2,8 +2,11 @@ package io.highwater.cli.copy;
 
 import io.highwater.cli.client.InternalTopics;
 import io.highwater.cli.records.Origin;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.header.Header;
@@ -19,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 record DeadLetter(Place place, long timestamp, String group, Place original, boolean hasTopicId, long checksum) {
     static final long NO_COPY = -1;
 
+    private static final String TOPIC_ID = "__highwater.topic.id";
+
     /** Null for any other record. */
     static @Nullable DeadLetter of(TopicIdPartition partition, RawRecord record) {
         List<Header> headers = record.headers();
@@ -33,7 +38,7 @@ record DeadLetter(Place place, long timestamp, String group, Place original, boo
                 || InternalTopics.contains(topic)) {
             return null;
         }
-        String id = Origin.last(headers, "__highwater.topic.id");
+        String id = Origin.last(headers, TOPIC_ID);
         if (id != null && !id.matches("[\\w-]{22}")) {
             return null;
         }
@@ -47,6 +52,20 @@ record DeadLetter(Place place, long timestamp, String group, Place original, boo
                         offset),
                 id != null,
                 record.key() == null && record.value() == null ? NO_COPY : record.checksum());
+    }
+
+    /** The original as the letter has it: without the last header of each name that letters add. */
+    static RawRecord copyIn(RawRecord letter) {
+        List<Header> headers = new ArrayList<>(letter.headers());
+        Set<String> removed = new HashSet<>();
+        for (int i = headers.size() - 1; i >= 0; i--) {
+            String name = headers.get(i).key();
+            if ((name.startsWith("__dlq.errors.") || name.equals(TOPIC_ID)) && removed.add(name)) {
+                headers.remove(i);
+            }
+        }
+        return RawRecord.of(
+                0, letter.timestamp(), letter.codec(), letter.key(), letter.value(), headers.toArray(Header[]::new));
     }
 
     /** A letter without an id is taken to be for the topic that has the name now. */

@@ -1,6 +1,7 @@
 package io.highwater.cli.copy;
 
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -10,7 +11,6 @@ import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.DefaultRecord;
 import org.apache.kafka.common.record.internal.DefaultRecordBatch;
-import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.common.utils.internals.ByteUtils;
 import org.apache.kafka.common.utils.internals.Crc32C;
@@ -25,16 +25,28 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record RawRecord(long offset, long timestamp, CompressionType codec, byte[] bytes, int from, int to) {
     static RawRecord of(
-            long offset, long timestamp, CompressionType codec, @Nullable ByteBuffer key, @Nullable ByteBuffer value) {
-        ByteBuffer out = ByteBuffer.allocate(DefaultRecord.sizeInBytes(0, 0, key, value, Record.EMPTY_HEADERS));
-        for (ByteBuffer field : Arrays.asList(key, value)) {
-            ByteUtils.writeVarint(field == null ? -1 : field.remaining(), out);
-            if (field != null) {
-                out.put(field.duplicate());
-            }
+            long offset,
+            long timestamp,
+            CompressionType codec,
+            @Nullable ByteBuffer key,
+            @Nullable ByteBuffer value,
+            Header... headers) {
+        ByteBuffer out = ByteBuffer.allocate(DefaultRecord.sizeInBytes(0, 0, key, value, headers));
+        write(key, out);
+        write(value, out);
+        ByteUtils.writeVarint(headers.length, out);
+        for (Header header : headers) {
+            write(StandardCharsets.UTF_8.encode(header.key()), out);
+            write(Utils.wrapNullable(header.value()), out);
         }
-        ByteUtils.writeVarint(0, out);
         return new RawRecord(offset, timestamp, codec, out.array(), 0, out.position());
+    }
+
+    private static void write(@Nullable ByteBuffer field, ByteBuffer out) {
+        ByteUtils.writeVarint(field == null ? -1 : field.remaining(), out);
+        if (field != null) {
+            out.put(field.duplicate());
+        }
     }
 
     int sizeBytes() {

@@ -132,9 +132,7 @@ public final class Redrive {
         records.read(originalsOfCopies.navigableKeySet(), new ScatteredRecords.Visitor() {
             @Override
             public void onFound(Place place, RawRecord letter) throws IOException, InterruptedException {
-                steps.add(
-                        Objects.requireNonNull(originalsOfCopies.get(place)),
-                        RawRecord.of(0, letter.timestamp(), letter.codec(), letter.key(), letter.value()));
+                steps.add(Objects.requireNonNull(originalsOfCopies.get(place)), DeadLetter.copyIn(letter));
             }
 
             @Override

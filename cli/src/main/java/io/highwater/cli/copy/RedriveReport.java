@@ -41,7 +41,7 @@ final class RedriveReport {
     List<String> lines(boolean isDryRun) {
         List<String> lines = new ArrayList<>();
         lines.add((isDryRun ? "Would send " : "Sent ") + sent + " records back to their partitions.");
-        add(lines, sentCopies, "Of these, copies from letters, without the original's headers and timestamp");
+        add(lines, sentCopies, "Of these, copies from letters, without the original's timestamp");
         add(lines, replacedNewer.size(), "Of these, originals that have replaced a value written at that moment");
         addPlaces(lines, replacedNewer);
         add(lines, sentBefore, "Letters whose originals an earlier run has sent");

@@ -101,7 +101,7 @@ final class NodeFindings {
                 : withRefusals(
                         evidence,
                         "There is no " + subject + "."
-                                + (refusals.stream().allMatch(each -> Cause.DEAD_LETTERS_LOST.is(each.cause()))
+                                + (refusals.stream().allMatch(DeadLetterFindings::isOwn)
                                         ? ""
                                         : " Clients that were refused may have meant it."),
                         refusals);

@@ -25,6 +25,8 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.FeatureUpdate;
 import org.apache.kafka.clients.admin.FeatureUpdate.UpgradeType;
 import org.apache.kafka.clients.admin.SharePartitionOffsetInfo;
@@ -35,6 +37,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.GroupNotEmptyException;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
@@ -176,22 +179,57 @@ class ShareGroupsIT {
 
     @Test
     @Tag("portable")
-    void aTopicThatIsNoDeadLetterQueueGetsNothingAndTheLossIsCounted() throws Exception {
+    void deadLettersWaitUntilTheirTopicTakesThem() throws Exception {
         String topic = "dlq." + name;
-        cluster.createTopic(topic, 1);
-        configure(Map.of(RESET, "earliest", DEAD_LETTER_TOPIC, topic));
-        write(0, 2);
+        rejectTwoFor(topic);
 
+        awaitWhy(topic, "DEAD_LETTERS_WAIT", "errors.deadletterqueue.group.enable=true");
+        assertThat(startOffset()).isLessThan(1);
+        Clients.admin(cluster)
+                .incrementalAlterConfigs(Map.of(
+                        new ConfigResource(ConfigResource.Type.TOPIC, topic),
+                        List.of(new AlterConfigOp(
+                                new ConfigEntry("errors.deadletterqueue.group.enable", "true"),
+                                AlterConfigOp.OpType.SET))))
+                .all()
+                .get();
+
+        assertThat(cluster.awaitRecords(topic, 2)).hasSize(2);
+        await().until(() -> startOffset() == 2);
+        assertThat(Http.json(cluster.broker(1), "/api/why?topic=" + topic).encode())
+                .doesNotContain("DEAD_LETTERS");
+    }
+
+    @Test
+    void waitingDeadLettersAreGivenUpWithTheGroupsSettingAndTheLossIsCounted() throws Exception {
+        String topic = "dlq." + name;
+        rejectTwoFor(topic);
+        awaitWhy(topic, "DEAD_LETTERS_WAIT");
+
+        configure(Map.of(DEAD_LETTER_TOPIC, ""));
+
+        await().until(() -> startOffset() == 2);
+        assertThat(Scrape.of(cluster.broker(1)).value("highwater_share_dead_letters_total{result=\"lost\"}"))
+                .isEqualTo(2);
+        assertThat(Http.json(cluster.broker(1), "/api/why?group=" + name).encode())
+                .contains("DEAD_LETTERS_LOST", "archived 2 records", "errors.deadletterqueue.topic.name")
+                .doesNotContain("DEAD_LETTERS_WAIT");
+    }
+
+    /** The topic does not take dead letters. */
+    private void rejectTwoFor(String deadLetterTopic) throws Exception {
+        cluster.createTopic(deadLetterTopic, 1);
+        configure(Map.of(RESET, "earliest", DEAD_LETTER_TOPIC, deadLetterTopic));
+        write(0, 2);
         try (KafkaShareConsumer<String, String> consumer = consumer()) {
             consume(consumer, 2, record -> REJECT);
         }
+    }
 
-        await().until(() -> startOffset() == 2);
-        assertThat(cluster.state(topic, 0).highWatermark()).isZero();
-        assertThat(Scrape.of(cluster.broker(1)).value("highwater_share_dead_letters_total{result=\"lost\"}"))
-                .isEqualTo(2);
-        assertThat(Http.json(cluster.broker(1), "/api/why?topic=" + topic).encode())
-                .contains("DEAD_LETTERS_LOST", "archived 2 records", "errors.deadletterqueue.group.enable=true");
+    private void awaitWhy(String topic, String... words) {
+        await().untilAsserted(() -> assertThat(
+                        Http.get(cluster.broker(1), "/api/why?topic=" + topic).body())
+                .contains(words));
     }
 
     @Test

@@ -5,7 +5,9 @@ import io.highwater.coordination.delivery.DeadLetters;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.ReplicaNotAvailableException;
 import org.apache.kafka.common.header.Header;
@@ -94,12 +96,17 @@ final class DeadLetterBatch {
         }
         ByteBuffer key = original == null ? null : original.key();
         ByteBuffer value = original == null ? null : original.value();
-        long bytes = (long) builder.estimatedSizeInBytes() + DefaultRecord.sizeInBytes(count, 0, key, value, headers);
+        // The letter's own headers come last, so they win over those of an original that was a letter itself.
+        Header[] all = original == null
+                ? headers
+                : Stream.concat(Arrays.stream(original.headers()), Arrays.stream(headers))
+                        .toArray(Header[]::new);
+        long bytes = (long) builder.estimatedSizeInBytes() + DefaultRecord.sizeInBytes(count, 0, key, value, all);
         if (count > 0 && bytes > Math.min(maxBytes, FULL_BYTES)) {
             return false;
         }
         boolean fits = bytes <= maxBytes;
-        builder.append(wallMs, fits ? key : null, fits ? value : null, headers);
+        builder.append(wallMs, fits ? key : null, fits ? value : null, fits ? all : headers);
         withoutCopy += copies && (original == null || !fits) ? 1 : 0;
         count++;
         return true;

@@ -3,7 +3,7 @@ package io.highwater.broker.coordinator.share;
 import io.highwater.broker.disk.DiskWorkers;
 import io.highwater.broker.disk.DiskWorkers.Lane;
 import io.highwater.broker.disk.Turns;
-import io.highwater.broker.inspection.journal.LostDeadLetters;
+import io.highwater.broker.inspection.journal.UnwrittenDeadLetters;
 import io.highwater.broker.partition.Partition;
 import io.highwater.controlplane.TopicView;
 import io.highwater.controlplane.access.ErrorAnswers;
@@ -12,7 +12,6 @@ import io.highwater.scheduling.Clock;
 import io.highwater.scheduling.Deadlines;
 import io.highwater.scheduling.Retry;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
@@ -25,23 +24,14 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Writes rejected and too often delivered records to the dead-letter topics of their groups, at least once. They wait
- * without a limit for a topic that is unavailable, and count as records in flight meanwhile. If the settings rule the
- * topic out, they are archived without it, as in Kafka, with a warning, a metric and a finding of {@code why}. Any thread.
+ * without a limit for a topic that cannot take them, whatever the cause, and count as records in flight meanwhile. They
+ * are given up only if the group no longer names a topic. Any thread.
  */
 public final class DeadLetterQueue {
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetterQueue.class);
 
     /** After each such round of failed attempts, a warning names the cause. */
     private static final long ROUND_MS = 60_000;
-
-    /** The errors by which settings refuse the topic or the letters. */
-    private static final Set<Errors> REFUSALS = Set.of(
-            Errors.INVALID_CONFIG,
-            Errors.INVALID_TOPIC_EXCEPTION,
-            Errors.MESSAGE_TOO_LARGE,
-            Errors.RECORD_LIST_TOO_LARGE,
-            Errors.INVALID_RECORD,
-            Errors.INVALID_TIMESTAMP);
 
     private final Function<String, ShareSettings> settings;
     private final Clock clock;
@@ -51,17 +41,13 @@ public final class DeadLetterQueue {
     private final Deadlines deadlines;
     private final Retry retry;
     private final ShareMetrics metrics;
-    private final LostDeadLetters lost;
+    private final UnwrittenDeadLetters unwritten;
 
     /** A group has one batch in memory, however many of its partitions wait for a slow topic. */
     private final Turns<String> turns = new Turns<>();
 
     /** What one attempt was about, and how it ended. */
-    private record Attempt(List<DeadLetters> letters, ApiError error) {
-        boolean mustBeRepeated() {
-            return error.isFailure() && !REFUSALS.contains(error.error());
-        }
-    }
+    private record Attempt(List<DeadLetters> letters, ApiError error) {}
 
     public DeadLetterQueue(
             Function<String, ShareSettings> settings,
@@ -71,7 +57,7 @@ public final class DeadLetterQueue {
             Deadlines deadlines,
             Clock clock,
             ShareMetrics metrics,
-            LostDeadLetters lost) {
+            UnwrittenDeadLetters unwritten) {
         this.clock = clock;
         this.settings = settings;
         this.topics = topics;
@@ -80,7 +66,7 @@ public final class DeadLetterQueue {
         this.deadlines = deadlines;
         this.retry = new Retry(clock, ShareStateClient.BACKOFF, ROUND_MS);
         this.metrics = metrics;
-        this.lost = lost;
+        this.unwritten = unwritten;
     }
 
     /**
@@ -91,37 +77,49 @@ public final class DeadLetterQueue {
      */
     CompletableFuture<List<DeadLetters>> write(
             String group, Partition source, List<DeadLetters> letters, BooleanSupplier isWanted) {
+        String topic = settings.apply(group).deadLetterTopic();
         return retry.untilAsync(
                         deadlines,
                         () -> attempt(group, source, letters),
-                        attempt -> !isWanted.getAsBoolean() || !attempt.mustBeRepeated())
+                        attempt -> attempt.error().isSuccess() || !isWanted.getAsBoolean() || !hasTopic(group))
                 .thenApply(attempt -> {
                     if (attempt.error().isSuccess()) {
                         metrics.deadLettersWritten(count(attempt.letters()));
                     } else if (!isWanted.getAsBoolean()) {
                         return List.of();
-                    } else if (attempt.mustBeRepeated()) {
+                    } else if (hasTopic(group)) {
                         warnOfWait(group, source, attempt);
                         return List.of();
                     } else {
-                        giveUp(group, source, attempt);
+                        giveUp(group, topic, source, attempt);
                     }
                     return attempt.letters();
                 });
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // thenCompose uses the inner future
+    private boolean hasTopic(String group) {
+        return !settings.apply(group).deadLetterTopic().isEmpty();
+    }
+
     private CompletableFuture<Attempt> attempt(String group, Partition source, List<DeadLetters> letters) {
+        String name = settings.apply(group).deadLetterTopic();
         Callable<CompletableFuture<Attempt>> send =
-                () -> topics.usable(settings.apply(group).deadLetterTopic())
-                        .thenCompose(topic -> send(group, source, letters, topic));
+                () -> topics.usable(name).thenCompose(topic -> send(group, source, letters, topic));
         return turns.run(
                         group,
                         () -> disk.submit(Lane.READ, source.disk(), send)
                                 .toCompletionStage()
                                 .toCompletableFuture()
                                 .thenCompose(sent -> sent))
-                .exceptionally(failure -> new Attempt(letters, errorOf(ErrorAnswers.unwrap(failure))));
+                .exceptionally(failure -> new Attempt(letters, errorOf(ErrorAnswers.unwrap(failure))))
+                .thenApply(attempt -> {
+                    String reason = attempt.error().isSuccess() || name.isEmpty()
+                            ? null
+                            : attempt.error().messageWithFallback();
+                    unwritten.onAttempt(group, source.topicPartition().topic(), name, reason);
+                    return attempt;
+                });
     }
 
     private CompletableFuture<Attempt> send(
@@ -161,11 +159,9 @@ public final class DeadLetterQueue {
                 attempt.error().messageWithFallback());
     }
 
-    private void giveUp(String group, Partition source, Attempt attempt) {
+    private void giveUp(String group, String topic, Partition source, Attempt attempt) {
         long count = count(attempt.letters());
-        String topic = settings.apply(group).deadLetterTopic();
-        String reason = attempt.error().messageWithFallback();
-        lost.onLost(group, source.topicPartition().topic(), topic, count, reason);
+        unwritten.onLost(group, source.topicPartition().topic(), topic, count, DeadLetterTopics.NO_NAME);
         metrics.deadLettersLost(count);
         LOG.warn(
                 "Share group {} archives {} records of {}, from offset {} on, without writing them to its dead-letter"
@@ -175,7 +171,7 @@ public final class DeadLetterQueue {
                 source.topicPartition(),
                 attempt.letters().get(0).firstOffset(),
                 topic,
-                reason);
+                DeadLetterTopics.NO_NAME);
     }
 
     /** Keeps the text, which {@link ApiError#fromThrowable} drops for unknown errors. */

@@ -24,6 +24,8 @@ import org.apache.kafka.common.requests.ApiError;
 
 /** Decides whether a topic may be a dead-letter queue, and creates a missing one if that is allowed. Any thread. */
 public final class DeadLetterTopics {
+    static final String NO_NAME = "the group has no errors.deadletterqueue.topic.name any more";
+
     private static final String ENABLED = "errors.deadletterqueue.group.enable";
     private static final short AS_THE_CONTROLLER_HAS_IT = -1;
 
@@ -40,7 +42,7 @@ public final class DeadLetterTopics {
         this.controller = controller;
     }
 
-    /** Fails with the cause if it cannot be used; with a retriable exception while it is being created. */
+    /** Fails with the cause if it cannot be used now. */
     CompletableFuture<TopicView> usable(String name) {
         return CompletableFuture.completedFuture(name).thenCompose(this::check);
     }
@@ -49,7 +51,7 @@ public final class DeadLetterTopics {
         BrokerConfig now = config.current();
         String prefix = Objects.requireNonNullElse(now.getString("errors.deadletterqueue.topic.name.prefix"), "");
         if (name.isEmpty()) {
-            throw new InvalidConfigurationException("the group has no errors.deadletterqueue.topic.name any more");
+            throw new InvalidConfigurationException(NO_NAME);
         }
         if (name.startsWith("__") || !name.startsWith(prefix)) {
             throw new InvalidConfigurationException(

@@ -32,7 +32,7 @@ public final class RefusalCounts {
 
     private final LongSupplier monotonicMs;
     private final KnownCauses causes;
-    private final LostDeadLetters deadLetters;
+    private final UnwrittenDeadLetters deadLetters;
 
     /** The least recently used first. */
     private final Map<Key, Row> rows = new LinkedHashMap<>(16, 0.75f, true);
@@ -103,7 +103,7 @@ public final class RefusalCounts {
     public RefusalCounts(LongSupplier monotonicMs) {
         this.monotonicMs = monotonicMs;
         this.causes = new KnownCauses(monotonicMs);
-        this.deadLetters = new LostDeadLetters(monotonicMs);
+        this.deadLetters = new UnwrittenDeadLetters(monotonicMs);
     }
 
     /** What this node knows about refusals beyond their responses. */
@@ -112,7 +112,7 @@ public final class RefusalCounts {
     }
 
     /** The writes of this node itself that a dead-letter topic has not taken. */
-    public LostDeadLetters deadLetters() {
+    public UnwrittenDeadLetters deadLetters() {
         return deadLetters;
     }
 

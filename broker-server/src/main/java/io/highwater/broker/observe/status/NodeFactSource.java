@@ -96,7 +96,8 @@ public final class NodeFactSource {
                         ? new NodeFacts.RefusedClients(
                                 refusedClients.recent(),
                                 refusedClients.causes().recent(),
-                                refusedClients.deadLetters().recent())
+                                refusedClients.deadLetters().losses(),
+                                refusedClients.deadLetters().waits())
                         : null,
                 conditions.current());
     }
