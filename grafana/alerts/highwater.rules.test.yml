@@ -688,6 +688,19 @@ tests:
         eval_time: 16m
         exp_samples: []
 
+  - name: a coordinator fails to load until its broker restarts
+    interval: 15s
+    input_series:
+      - {series: 'highwater_broker_failed_coordinators{job="hw",instance="b1"}', values: '0 1x11 0x8'}
+    promql_expr_test:
+      - expr: ALERTS{alertname="CoordinatorFailed",alertstate="firing"}
+        eval_time: 2m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="CoordinatorFailed",alertstate="firing",job="hw",instance="b1",severity="critical"}', value: 1}
+      - expr: ALERTS{alertname="CoordinatorFailed",alertstate="firing"}
+        eval_time: 4m
+        exp_samples: []
+
   - name: a transaction does not end until it is aborted
     interval: 15s
     input_series:

@@ -281,8 +281,8 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has archived records of a share group without writing their dead letters"
-          description: "Within the last hour, a dead-letter topic could not be used. The records are not delivered again, but stay in their own topic until retention deletes them."
-          runbook: "Search the broker's log for 'without writing them to its dead-letter topic'. Each such line names the group, the partition, the first offset and the cause. Usually the dead-letter topic does not exist, or lacks errors.deadletterqueue.group.enable=true: set that with kafka-configs. Then read the records with kafka-console-consumer --topic T --partition P --offset O, and process them by hand."
+          description: "Within the last hour, a group's errors.deadletterqueue.topic.name was deleted while dead letters waited. The records are not delivered again, but stay in their own topic until retention deletes them."
+          runbook: "Search the broker's log for 'without writing them to its dead-letter topic'. Each such line names the group, the partition and the first offset. Read the records with kafka-console-consumer --topic T --partition P --offset O, and process them by hand."
       - alert: TopicWentQuiet
         expr: sum by (job, topic) (increase(kafka_server_brokertopicmetrics_messagesin_total{topic!="",topic!~"__.*"}[10m])) == 0 and sum by (job, topic) (increase(kafka_server_brokertopicmetrics_messagesin_total{topic!="",topic!~"__.*"}[1h] offset 10m)) > 0
         for: 1m
@@ -331,6 +331,14 @@ groups:
           summary: "{{ $labels.instance }} refuses new {{ $labels.kind }}"
           description: "Clients get POLICY_VIOLATION, because highwater.state.max.bytes is reached or the heap is almost full."
           runbook: "The log names the cause. Delete topics or groups, let producers expire earlier, or raise HIGHWATER_HEAP."
+      - alert: CoordinatorFailed
+        expr: highwater_broker_failed_coordinators > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} could not load the state of groups or transactions"
+          description: "The groups or transactional ids in one or more partitions of an internal topic cannot work, and their lags are missing."
+          runbook: "highwater why names the partitions and the error. A restart of the broker, or a new leader of the partition, loads it again."
       - alert: LateTransactions
         expr: sum by (job, instance) (kafka_server_replicamanager_partitionswithlatetransactionscount) > 0
         for: 1m

@@ -60,7 +60,10 @@ final class BrokerAssembly {
         TransactionCoordination transactions = coordination.transactions();
         node.metrics()
                 .add(new BrokerStateMetrics(
-                        () -> controlPlane.lifecycle().state().code(), replicas.health()::answer));
+                        () -> controlPlane.lifecycle().state().code(),
+                        replicas.health()::answer,
+                        () -> coordinators.conditions().size()));
+        status.conditions().add(coordinators::conditions);
 
         // Each connection has at most one request here.
         ThreadPool batchWorkers = new ThreadPool(

@@ -1,5 +1,7 @@
 package io.highwater.broker.coordinator;
 
+import io.highwater.broker.inspection.Cause;
+import io.highwater.broker.inspection.Condition;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.partition.RoleListener;
 import io.highwater.broker.partition.RoleView;
@@ -8,8 +10,12 @@ import io.highwater.controlplane.ImageListener;
 import io.highwater.controlplane.PartitionChange;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.coordination.runtime.Coordinator;
+import io.highwater.coordination.runtime.LoadFailure;
+import io.highwater.text.Phrases;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.TopicPartition;
@@ -37,6 +43,31 @@ public final class Coordinators implements RoleListener, ImageListener {
     /** Adds one, before the first image. */
     public void add(Coordinator<?> coordinator) {
         byStateTopic.put(coordinator.stateTopic().name(), coordinator);
+    }
+
+    /** One for each coordinator that could not load some of its state. */
+    public List<Condition> conditions() {
+        return byStateTopic.entrySet().stream()
+                .sorted(Map.Entry.comparingByKey())
+                .flatMap(each -> condition(each.getKey(), each.getValue().loadFailures()).stream())
+                .toList();
+    }
+
+    /** The error's message can name a group, so only the remedy has it. */
+    private static Optional<Condition> condition(String topic, List<LoadFailure> failures) {
+        return failures.stream()
+                .findFirst()
+                .map(first -> Condition.trouble(
+                        Cause.COORDINATOR_FAILED,
+                        "the coordinator of " + topic,
+                        "it could not load "
+                                + Phrases.list(failures.stream()
+                                        .map(LoadFailure::source)
+                                        .toList())
+                                + " (" + first.cause().getClass().getSimpleName()
+                                + "), so what is stored there is not known",
+                        "The error is " + Phrases.quoted(first.cause().toString())
+                                + ". A restart of the broker, or a new leader of the partition, loads it again."));
     }
 
     @Override

@@ -88,6 +88,9 @@ public enum Cause {
     STATE_TOPIC_MISSING(
             Section.NODES,
             "The controller has refused to create the topic of groups, of transactions or of share groups. Usually its replication factor is higher than the number of brokers."),
+    COORDINATOR_FAILED(
+            Section.NODES,
+            "A broker could not load a partition of the topic of groups, of transactions or of share groups. What is stored in that partition cannot be used, and is not listed."),
     RESTORE_UNFINISHED(Section.NODES, "The restore of the cluster, or of a topic, is not finished."),
 
     PARTITION_OFFLINE(
@@ -172,6 +175,9 @@ public enum Cause {
             "An open transaction blocks the group's position, or holds its offset commit. A broker cannot tell whether the group uses `read_committed`."),
     UNACKNOWLEDGED_RECORD(
             Section.PROGRESS, "A share group's oldest unacknowledged record in a partition stays unacknowledged."),
+    DEAD_LETTERS_WAIT(
+            Section.PROGRESS,
+            "A share group [cannot write its dead letters](../operate/share-groups.md#dead-letters), and keeps their records in flight."),
     DEAD_LETTERS_LOST(
             Section.PROGRESS,
             "A share group has archived records [without their dead letters](../operate/share-groups.md#lost-dead-letters). This counts as trouble for five minutes, and is reported for an hour."),

@@ -9,7 +9,8 @@ import java.util.function.Supplier;
  *
  * @param state the code of the state
  */
-public record BrokerStateMetrics(IntSupplier state, Supplier<HealthAnswer> health) implements SeriesSource {
+public record BrokerStateMetrics(IntSupplier state, Supplier<HealthAnswer> health, IntSupplier failedCoordinators)
+        implements SeriesSource {
     @Override
     public void writeTo(SeriesWriter out) {
         out.gauge(
@@ -21,6 +22,8 @@ public record BrokerStateMetrics(IntSupplier state, Supplier<HealthAnswer> healt
                         "highwater_broker_well",
                         "0 if a disk hangs, crawls or is full, or the broker is cut off or has handed over")
                 .sample(now.isWell() ? 1L : 0L);
+        out.gauge("highwater_broker_failed_coordinators", "Coordinators that could not load a partition of their topic")
+                .sample((long) failedCoordinators.getAsInt());
         out.gauge("highwater_broker_unreachable_peers", "Brokers that this one should replicate with, and cannot")
                 .sample((long) now.unreachable().size());
     }

@@ -53,7 +53,8 @@ public final class Gaps {
         when(missing.remove(PartitionView.NO_LEADER), effect + "a partition of " + stateTopic + " has no leader.");
         String ids = missing.stream().map(String::valueOf).collect(Collectors.joining(", "));
         return when(
-                !missing.isEmpty(), effect + "the coordinator on broker " + ids + " has not answered, or is loading.");
+                !missing.isEmpty(),
+                effect + "the coordinator on broker " + ids + " has not answered, or has not loaded them.");
     }
 
     /** The brokers whose coordinators are not loading. */

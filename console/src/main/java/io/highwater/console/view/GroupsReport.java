@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * Groups of all coordinators that answered.
  *
  * @param more whether more groups were selected than are listed, or a coordinator has more than are read
- * @param complete false if a coordinator is missing, silent, or still loading its groups
+ * @param complete false if a coordinator is missing, silent, or has not loaded its groups
  * @param total how many groups are known, whichever are selected
  * @param groups in the order of the {@link Selection}
  */

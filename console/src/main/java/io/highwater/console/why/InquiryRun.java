@@ -1,6 +1,7 @@
 package io.highwater.console.why;
 
 import io.highwater.broker.config.BrokerConfig;
+import io.highwater.broker.inspection.Cause;
 import io.highwater.broker.inspection.Condition;
 import io.highwater.broker.inspection.CoordinatedTransaction;
 import io.highwater.broker.inspection.GroupFacts;
@@ -172,8 +173,12 @@ final class InquiryRun {
     private void onFacts(int broker, InspectionResponse answer) {
         GroupFacts known = Objects.requireNonNullElse(answer.groupFacts(), GroupFacts.none(false));
         facts.put(broker, known);
-        conditions.put(broker, broker == self ? inquiry.self().conditions() : answer.conditions());
-        if (!known.ready() && (image.broker(broker) != null || image.brokers().isEmpty())) {
+        List<Condition> itsConditions = broker == self ? inquiry.self().conditions() : answer.conditions();
+        conditions.put(broker, itsConditions);
+        if (!known.ready() && itsConditions.stream().anyMatch(each -> Cause.COORDINATOR_FAILED.is(each.cause()))) {
+            gap(broker, "could not load some of its groups");
+        } else if (!known.ready()
+                && (image.broker(broker) != null || image.brokers().isEmpty())) {
             gap(
                     broker,
                     answer.stalledDisks().isEmpty()

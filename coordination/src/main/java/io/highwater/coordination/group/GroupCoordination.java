@@ -526,7 +526,11 @@ public final class GroupCoordination extends Coordinator<GroupCoordinatorService
     /** Groups of all partitions led here, filtered by state and type. */
     public CompletableFuture<ListGroupsResponseData> listGroups(
             GroupRequestContext caller, ListGroupsRequestData request) {
-        return ask(service -> service.listGroups(caller.asContext(), request));
+        // The library leaves out the groups of a partition that it could not load, and reports no error.
+        return ask(service -> service.listGroups(caller.asContext(), request))
+                .thenApply(listed -> loadFailures().isEmpty()
+                        ? listed
+                        : listed.setErrorCode(Errors.COORDINATOR_NOT_AVAILABLE.code()));
     }
 
     /** Describes classic groups; one entry per id asked for. */

@@ -254,6 +254,20 @@ public abstract class Coordinator<E> implements AutoCloseable {
         return engine != null;
     }
 
+    /** What this broker leads and could not load, in the order of the partitions. Its requests fail until an election. */
+    public final List<LoadFailure> loadFailures() {
+        String topic = stateTopic().name();
+        if (closed) {
+            return List.of();
+        }
+        if (started.isCompletedExceptionally()) {
+            return List.of(new LoadFailure(topic, started.exceptionNow()));
+        }
+        return terms.failedLoads().entrySet().stream()
+                .map(failed -> new LoadFailure(topic + "-" + failed.getKey(), failed.getValue()))
+                .toList();
+    }
+
     /** The metrics of the engine. */
     public final Collection<CoordinatorMetric> metrics() {
         List<CoordinatorMetric> all = new ArrayList<>();

@@ -5,6 +5,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Queue;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -92,6 +94,23 @@ final class LeaderTerms {
         }
     }
 
+    /** Until its term ends or another load starts, the partition is among the {@link #failedLoads}. */
+    synchronized void onLoadFailed(Load load, Throwable failure) {
+        load.failure = failure;
+    }
+
+    /** Why the state of a partition that this broker leads could not be loaded. */
+    synchronized SortedMap<Integer, Throwable> failedLoads() {
+        SortedMap<Integer, Throwable> failed = new TreeMap<>();
+        partitions.forEach((partition, terms) -> {
+            Load load = terms.term == null ? null : terms.term.load;
+            if (load != null && load.failure != null) {
+                failed.put(partition, load.failure);
+            }
+        });
+        return failed;
+    }
+
     /** The leader epoch for reads during this load; {@link #NONE} if its term is over. */
     synchronized int epochOf(int partition, Load load) {
         PartitionTerms terms = termsOf(partition);
@@ -111,6 +130,7 @@ final class LeaderTerms {
     /** One load of a partition's state. */
     static final class Load {
         private final boolean awaited;
+        private @Nullable Throwable failure;
 
         /** @param awaited whether it is the first one of its term; requests wait only for that */
         private Load(boolean awaited) {

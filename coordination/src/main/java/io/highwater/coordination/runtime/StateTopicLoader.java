@@ -141,6 +141,9 @@ final class StateTopicLoader implements CoordinatorLoader<CoordinatorRecord> {
                     .log("[{}] loading ended at offset {}", partition, replay.offset);
             terms.onLoadEnded(partition.partition(), load, () -> {
                 LOG.warn("[{}] loading failed at offset {}: {}", partition, replay.offset, e.toString());
+                if (!closed && !(e instanceof NotLeaderOrFollowerException)) {
+                    terms.onLoadFailed(load, e);
+                }
                 loaded.completeExceptionally(e);
             });
         }

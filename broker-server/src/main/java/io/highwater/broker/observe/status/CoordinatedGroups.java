@@ -83,7 +83,7 @@ public final class CoordinatedGroups {
     /**
      * Some of the groups.
      *
-     * @param isReady false if groups are still being loaded
+     * @param isReady false if groups are still being loaded, or could not be loaded
      * @param isCut whether a limit was reached
      * @param pendingOffsets those whose offsets an open transaction is about to change
      */
@@ -95,7 +95,8 @@ public final class CoordinatedGroups {
     /** Those with these ids. Fails if the coordinator is closed. */
     CompletableFuture<Listing> matching(Predicate<String> ids) {
         if (!groups.isInUse()) {
-            return CompletableFuture.completedFuture(Listing.NONE);
+            return CompletableFuture.completedFuture(
+                    groups.loadFailures().isEmpty() ? Listing.NONE : Listing.NOT_READY);
         }
         return groups.listGroups(caller(ApiKeys.LIST_GROUPS, LIST_VERSION), new ListGroupsRequestData())
                 .thenCompose(listed -> {
