@@ -13,6 +13,7 @@ import java.io.IOException;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MutableRecordBatch;
 import org.apache.kafka.common.record.internal.RecordBatch;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,11 +21,16 @@ import org.slf4j.LoggerFactory;
 final class LogWriter {
     private static final Logger log = LoggerFactory.getLogger(LogWriter.class);
 
-    private final FirstBatches firstBatches = new FirstBatches();
+    /** For so long, a log that has never had a record waits for a batch with the sequence 0. */
+    private static final long FIRST_BATCH_WAIT_MS = 3_000;
+
     private final LogState state;
     private final LogFlush flush;
     private final WritePreparation preparation;
     private boolean hasUnstoredEpoch;
+
+    /** When a batch was first refused for that; null if none was. */
+    private @Nullable Long overtakenAtMs;
 
     LogWriter(LogState state, LogFlush flush, WritePreparation preparation) {
         this.state = state;
@@ -73,8 +79,7 @@ final class LogWriter {
                         batch.logAppendTimeMs() < 0 ? -1 : result.duplicateOf().timestampMs(),
                         result.duplicateOf().lastOffset() >= state.syncedOffset() && flush.isNeededFor(header));
             }
-            if (origin.isClient()
-                    && firstBatches.refuses(header.producerId(), header.baseSequence(), first == 0, nowMs)) {
+            if (first == 0 && origin.isClient() && header.baseSequence() != 0 && awaitsFirstBatch(nowMs)) {
                 return AppendResult.refused(
                         Errors.NOT_LEADER_OR_FOLLOWER,
                         "the partition is new, and waits for the batch before sequence " + header.baseSequence());
@@ -204,6 +209,17 @@ final class LogWriter {
         return behind == null
                 ? AppendResult.refused(result.error(), result.message())
                 : AppendResult.refused(Errors.KAFKA_STORAGE_ERROR, result.message() + ", and the log has " + behind);
+    }
+
+    /**
+     * A later batch must not overtake its producer's first one, which would then be out of order, and lost. Kafka accepts
+     * any sequence. The wait ends, because the sequence 0 never comes if the topic was created again.
+     */
+    private boolean awaitsFirstBatch(long nowMs) {
+        if (overtakenAtMs == null) {
+            overtakenAtMs = nowMs;
+        }
+        return Math.abs(nowMs - overtakenAtMs) < FIRST_BATCH_WAIT_MS; // the wall clock may be set back
     }
 
     private ProducerCheckResult check(MutableRecordBatch header, AppendOrigin origin) {

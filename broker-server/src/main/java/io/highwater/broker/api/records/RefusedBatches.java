@@ -20,7 +20,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
  * accept the second. The first is then out of sequence when it comes again, and its records are lost, or written behind
  * later ones. Demanding sequence 0 instead would end a running producer of librdkafka when its topic is created again.
  * The rule does not help if a producer's very first batch is lost with one leader while its second goes to the next
- * leader; there Highwater behaves like Kafka.
+ * leader. Only a log that has never had a record refuses that one, for some seconds.
  */
 final class RefusedBatches {
     /** Beyond this number of pairs of producer and partition, the oldest refusal is forgotten. */

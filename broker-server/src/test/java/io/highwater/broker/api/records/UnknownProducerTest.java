@@ -62,9 +62,22 @@ class UnknownProducerTest {
         create();
         if (!writesFirst) {
             assertThat(send(PRODUCER + 1, 0)).containsOnly(Errors.NONE);
+        } else {
+            assertThat(send(PRODUCER, 2)).containsOnly(Errors.NOT_LEADER_OR_FOLLOWER);
+            node.clock.advance(3_000);
+            assertThat(send(PRODUCER, 3))
+                    .as("the end of the wait keeps the order")
+                    .containsOnly(Errors.NOT_ENOUGH_REPLICAS);
         }
 
         assertThat(send(PRODUCER, 2, 3)).containsOnly(Errors.NONE);
+    }
+
+    @Test
+    void inANewPartitionALaterBatchWaitsForTheFirst() {
+        create();
+
+        assertThat(send(PRODUCER, 1, 0, 1)).containsExactly(Errors.NOT_LEADER_OR_FOLLOWER, Errors.NONE, Errors.NONE);
     }
 
     @ParameterizedTest
@@ -124,6 +137,7 @@ class UnknownProducerTest {
     private void refuseAndCreate(int sequence) {
         assertThat(send(PRODUCER, sequence)).containsOnly(Errors.UNKNOWN_TOPIC_OR_PARTITION);
         create();
+        assertThat(send(PRODUCER + 2, 0)).containsOnly(Errors.NONE); // an empty log has a rule of its own
     }
 
     private void create() {
