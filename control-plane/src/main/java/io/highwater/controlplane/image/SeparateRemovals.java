@@ -55,6 +55,9 @@ final class SeparateRemovals {
                     snapshots.onMetadataUpdate(delta, image, manifest);
                 }
             }
+
+            @Override
+            public void close() {} // the caller closes the other one
         };
     }
 

@@ -32,6 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs Kafka's own loader on seeded histories of a few users, in commits and batches of any size. */
+@SuppressWarnings("try") // the loader of Kafka declares that its close can be interrupted
 class SeparateRemovalsTest {
     private static final ScramMechanism MECHANISM = ScramMechanism.SCRAM_SHA_512;
 

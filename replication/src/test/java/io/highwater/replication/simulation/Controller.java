@@ -191,7 +191,7 @@ final class Controller extends SimulatedNode {
     void reassign(List<Integer> replicas) {
         Image before = image;
         cancelReassignment();
-        if (isReassigning()) {
+        if (isReassigning() || bringsBackAnEligible(replicas)) {
             return;
         }
         cluster.say("controller moves the partition from %s to %s", partition.replicas(), replicas);
@@ -202,6 +202,12 @@ final class Controller extends SimulatedNode {
         decide(partition.movedTo(all), partition.inSync(), Set.of(), false);
         publish();
         cluster.brokers.forEach(broker -> repeatLate(broker, before));
+    }
+
+    /** The control plane refuses that, because the broker has deleted its log. */
+    private boolean bringsBackAnEligible(List<Integer> replicas) {
+        return partition.inSync().size() < partition.replicas().size()
+                && without(replicas, partition.replicas()).stream().anyMatch(partition.eligible()::contains);
     }
 
     boolean isReassigning() {

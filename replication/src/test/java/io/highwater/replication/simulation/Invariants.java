@@ -145,8 +145,9 @@ final class Invariants {
             return null;
         }
         for (SimulatedBroker broker : cluster.brokers) {
-            boolean bound =
-                    state.inSync().contains(broker.id) || state.eligible().contains(broker.id);
+            // The controller can list a removed replica as eligible, but elects none.
+            boolean bound = state.inSync().contains(broker.id)
+                    || (state.eligible().contains(broker.id) && state.replicas().contains(broker.id));
             if (bound
                     && !history.isDead(broker.id)
                     && !history.isAstray(broker)

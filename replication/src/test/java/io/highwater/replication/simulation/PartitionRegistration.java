@@ -1,5 +1,6 @@
 package io.highwater.replication.simulation;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -61,7 +62,11 @@ public record PartitionRegistration(
             newEligible.remove(elected);
             return next(elected, List.of(elected), newEligible, false);
         }
-        if (newInSync.isEmpty() && newEligible.isEmpty() && lastLeader != -1 && alive.test(lastLeader)) {
+        // Kafka would also wait for eligible replicas that were removed. The control plane does not.
+        if (newInSync.isEmpty()
+                && Collections.disjoint(newEligible, replicas)
+                && lastLeader != -1
+                && alive.test(lastLeader)) {
             return next(lastLeader, List.of(lastLeader), Set.of(), false);
         }
         for (int replica : replicas) {

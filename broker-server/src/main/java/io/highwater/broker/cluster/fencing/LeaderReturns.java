@@ -1,7 +1,7 @@
 package io.highwater.broker.cluster.fencing;
 
 import io.highwater.broker.config.BrokerConfig;
-import io.highwater.broker.peer.LeaderChangeField;
+import io.highwater.broker.inspection.LeaderChangeField;
 import io.highwater.controlplane.BrokerView;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.ControlPlane;

@@ -21,6 +21,9 @@ class LeaderReturnsTest {
     /** It is asked last before an election, and is not the active controller. */
     private final ControlPlane controller = (ControlPlane) Proxy.newProxyInstance(
             getClass().getClassLoader(), new Class<?>[] {ControlPlane.class}, (proxy, method, arguments) -> {
+                if (method.getName().equals("image")) {
+                    return null; // it is not read before a leader has been asked
+                }
                 wouldElect.set(true);
                 return false;
             });

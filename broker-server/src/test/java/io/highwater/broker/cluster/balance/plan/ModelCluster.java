@@ -66,6 +66,7 @@ final class ModelCluster {
         int leader;
         final Set<Integer> hasLeft = new HashSet<>();
         int minInSync;
+        boolean leaderWaitsForCopies;
         long bytes;
         long inflow;
         boolean isForeign;
@@ -92,7 +93,7 @@ final class ModelCluster {
                     List.copyOf(inSync),
                     leader,
                     minInSync,
-                    false,
+                    leaderWaitsForCopies,
                     bytes,
                     Map.copyOf(copied));
         }

@@ -483,13 +483,16 @@ class MoveSchedulerTest {
     }
 
     @Test
-    void aPartitionBelowItsMinimumMovesOnlyOnRequestAndWithoutANote() {
+    void aPartitionBelowItsMinimumMovesOnlyIfItsLeaderWouldGoOnWriting() {
         ModelCluster cluster = ModelCluster.of(2).topic("a", 2, 1, 1, 100);
         cluster.partitions.values().forEach(partition -> partition.minInSync = 2);
-
+        cluster.partitions.values().forEach(partition -> partition.leaderWaitsForCopies = true);
         cluster.automatic = true;
-
         assertThat(cluster.run(DEAD_AFTER_MS).reassignments).isZero();
+
+        cluster.partitions.values().forEach(partition -> partition.leaderWaitsForCopies = false);
+
+        assertThat(cluster.run(DEAD_AFTER_MS).reassignments).isOne();
         assertThat(PlanPreview.ofBalance(cluster.state(), cluster.requests(), cluster.settings())
                         .notes())
                 .isEmpty();
