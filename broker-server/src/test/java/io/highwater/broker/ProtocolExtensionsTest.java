@@ -13,12 +13,12 @@ import io.highwater.broker.coordinator.txn.OutcomeQuery;
 import io.highwater.broker.inspection.BrokerCondition;
 import io.highwater.broker.inspection.DirectoryDevice;
 import io.highwater.broker.inspection.HealthAnswer;
+import io.highwater.broker.inspection.LeaderChangeField;
 import io.highwater.broker.inspection.NewReplicasField;
+import io.highwater.broker.inspection.RemovalMarkField;
 import io.highwater.broker.peer.HealthFields;
 import io.highwater.broker.peer.HttpTicketField;
 import io.highwater.broker.peer.InterBrokerListenerField;
-import io.highwater.broker.peer.LeaderChangeField;
-import io.highwater.broker.peer.RemovalMarkField;
 import io.highwater.controlplane.access.NodeRights;
 import io.highwater.coordination.txn.Orphan;
 import io.highwater.replication.RemovalMark;
@@ -189,10 +189,10 @@ class ProtocolExtensionsTest {
         var answer = new PartitionData();
         assertThat(RemovalMarkField.read(answer)).isNull();
 
-        answer.unknownTaggedFields().add(field(10_008, "0000000000000007 0000000000000009"));
+        answer.unknownTaggedFields().add(field(10_008, "0000000000000007 0000000000000009 0000000000000005"));
 
-        assertThat(RemovalMarkField.read(answer)).isEqualTo(new RemovalMark(7, 9));
-        assertThat(answer.unknownTaggedFields()).containsExactly(RemovalMarkField.write(new RemovalMark(7, 9)));
+        assertThat(RemovalMarkField.read(answer)).isEqualTo(new RemovalMark(7, 9, 5));
+        assertThat(answer.unknownTaggedFields()).containsExactly(RemovalMarkField.write(new RemovalMark(7, 9, 5)));
     }
 
     @Test

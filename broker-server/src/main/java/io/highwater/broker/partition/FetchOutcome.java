@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param diverging where the follower's log differs from this one; null if it does not
  * @param preferredReplica a better broker for this reader; {@link #NO_OTHER} if there is none
  * @param damageEndOffset if known damage has caused the error, where that ends; otherwise -1
- * @param mark for a follower, if the log is or was compacted; else null
+ * @param mark for a follower, if the log is or was compacted, or has had a DeleteRecords; else null
  */
 public record FetchOutcome(
         Errors error,

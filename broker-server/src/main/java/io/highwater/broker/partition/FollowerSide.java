@@ -299,7 +299,9 @@ public final class FollowerSide {
     private boolean wasAwayTooLong(Response response) {
         RemovalMark mark = response.answer.mark();
         if (mark != null) {
-            return removals.areAny(response.asked, mark, shared.damage().removedBelow());
+            long end = shared.logEndOffset();
+            return removals.areAny(
+                    response.asked, mark, shared.damage().removedBelow(), shared.lastStableOffset(end) < end);
         }
         LogSettings.Compaction compaction = shared.settings().compaction();
         return compaction.compact()
@@ -342,6 +344,9 @@ public final class FollowerSide {
         followedInEpoch = asked.leaderEpoch();
         long logStart = shared.logStartOffset();
         Completions left = role.onFetched(log, highWatermark, response.answer.logStartOffset(), isOnPurpose);
+        if (response.answer.mark() != null) {
+            log.noteErasureBelow(response.answer.mark().erasedBelow());
+        }
         boolean hasRecordsToKeep = !isOnPurpose && shared.logStartOffset() > logStart;
         return new Changed<>(new Handled.Appended(result.mustFlush(), fetcherLag == 0, hasRecordsToKeep), left);
     }

@@ -65,8 +65,10 @@ public final class PartitionReads {
         FetchOutcome outcome = log.inOneState(view -> fetch(view, spec));
         long removedBelow = log.damage().removedBelow();
         return outcome.error() == Errors.NONE
-                        && (removedBelow > 0 || log.settings().compaction().compact())
-                ? outcome.withMark(new RemovalMark(removedBelow, cleanBelow))
+                        && (removedBelow > 0
+                                || log.erasedOffset() > 0
+                                || log.settings().compaction().compact())
+                ? outcome.withMark(new RemovalMark(removedBelow, cleanBelow, log.erasedOffset()))
                 : outcome;
     }
 

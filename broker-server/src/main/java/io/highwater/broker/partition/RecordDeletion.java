@@ -23,6 +23,7 @@ record RecordDeletion(PartitionLock lock, PublishedState state, PartitionService
                     newLogStart,
                     ofAnyPolicy ? "the test kit cleared the topic" : "a client asked for it with DeleteRecords",
                     services.clock().wallMs());
+            log.noteErasureBelow(newLogStart);
             services.deadlines().set(delayed, timeoutMs);
             role.delayed().add(delayed);
             return new Changed<>(answer.future(), role.onLogStartRaised(log));

@@ -1,5 +1,6 @@
 package io.highwater.broker.peer;
 
+import io.highwater.broker.inspection.RemovalMarkField;
 import io.highwater.replication.EpochEnd;
 import io.highwater.replication.LeaderAnswer;
 import io.highwater.replication.Refusal;

@@ -11,6 +11,7 @@ import io.highwater.broker.partition.ReplicaDirectory;
 import io.highwater.broker.replicas.recovery.CaughtUpTimes;
 import io.highwater.broker.replicas.recovery.LogsInDoubt;
 import io.highwater.storage.codec.CodecUnavailableException;
+import io.highwater.storage.damage.AsideBatches;
 import io.highwater.storage.dir.AsideFiles;
 import io.highwater.storage.dir.CleanShutdown;
 import io.highwater.storage.dir.DirectoryIdentity;
@@ -19,10 +20,12 @@ import io.highwater.storage.dir.ReplacedLogs;
 import io.highwater.storage.log.SharedLog;
 import io.highwater.storage.segment.OpenSegments;
 import java.io.IOException;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -61,6 +64,12 @@ final class DataDirectory implements ReplicaDirectory {
     private final Consumer<Throwable> onOffline;
     private final Consumer<Partition> onLogFailed;
     private final AsideFiles aside;
+
+    /** The last one of each replica, so that a file which also has later records is not read again and again. */
+    private final Map<Partition, Erasure> erasures = Collections.synchronizedMap(new WeakHashMap<>());
+
+    private record Erasure(long offset, long asideBytes) {}
+
     private final ReplacedLogs replaced;
     private final CaughtUpTimes caughtUpTimes;
     private final LogsInDoubt inDoubt;
@@ -301,6 +310,22 @@ final class DataDirectory implements ReplicaDirectory {
             }
         } catch (IOException e) {
             failed(e);
+        }
+    }
+
+    /** Deletes what is kept aside of records that DeleteRecords has deleted. Waits for the disk; one call at a time. */
+    void eraseAside() {
+        try {
+            for (Partition each : isOnline() && aside.sizeBytes() > 0 ? partitions : Set.<Partition>of()) {
+                long offset = each.log().erasedOffset();
+                if (offset > 0 && !new Erasure(offset, aside.sizeBytes()).equals(erasures.get(each))) {
+                    AsideBatches.of(aside, new TopicIdPartition(each.topicId(), each.topicPartition()))
+                            .eraseBelow(offset);
+                    erasures.put(each, new Erasure(offset, aside.sizeBytes()));
+                }
+            }
+        } catch (IOException e) {
+            LOG.warn("cannot delete the deleted records that are kept aside in {}: {}", files.path(), e.toString());
         }
     }
 

@@ -1,8 +1,8 @@
 package io.highwater.broker.replicas;
 
+import io.highwater.broker.inspection.LeaderChangeField;
 import io.highwater.broker.partition.LeaderSide;
 import io.highwater.broker.partition.Partition;
-import io.highwater.broker.peer.LeaderChangeField;
 import io.highwater.scheduling.Backoff;
 import io.highwater.scheduling.Retry;
 import java.util.ArrayList;

@@ -108,6 +108,7 @@ final class PeriodicTasks {
                 () -> directories(directory -> {
                     directory.aside().expire();
                     directory.removeAside(image::lacksTopic); // those that were deleted while this broker was down
+                    directory.eraseAside();
                 }));
         watchRoom();
     }

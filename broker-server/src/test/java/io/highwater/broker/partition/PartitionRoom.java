@@ -44,6 +44,9 @@ public final class PartitionRoom implements AutoCloseable, ControllerRequests, P
     Membership membership = ALL_ACTIVE;
 
     /** For the partitions that are created next. */
+    int node = NODE;
+
+    /** For the partitions that are created next. */
     String topic = "orders";
 
     /** For the partitions that are created next. */
@@ -114,7 +117,7 @@ public final class PartitionRoom implements AutoCloseable, ControllerRequests, P
     /** As above, with a clock of its own. */
     Partition partition(int index, Map<String, String> settings, Clock itsClock) {
         PartitionServices services = new PartitionServices(
-                NODE,
+                node,
                 itsClock,
                 clock,
                 disk,

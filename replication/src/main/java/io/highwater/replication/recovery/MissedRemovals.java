@@ -18,9 +18,11 @@ public final class MissedRemovals {
      * Whether the log has to be copied anew.
      *
      * @param ownMark the stored {@link RemovalMark#removedBelow} of the follower, which it has inherited during a copy
+     * @param hasOpenTransaction whether a removed commit marker could leave a transaction of this log open for ever
      */
-    public boolean areAny(FetchPosition asked, RemovalMark leader, long ownMark) {
-        return !isEmpty(asked) && leader.removedBelow() > Math.max(asked.fetchOffset(), Math.max(cleanBelow, ownMark));
+    public boolean areAny(FetchPosition asked, RemovalMark leader, long ownMark, boolean hasOpenTransaction) {
+        long harmlessBelow = hasOpenTransaction ? ownMark : Math.max(cleanBelow, ownMark);
+        return !isEmpty(asked) && leader.removedBelow() > Math.max(asked.fetchOffset(), harmlessBelow);
     }
 
     /** The records of a response are appended. */

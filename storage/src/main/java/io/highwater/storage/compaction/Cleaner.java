@@ -232,7 +232,7 @@ public final class Cleaner {
         try {
             target.begin(group.get(0).baseOffset(), groupBytes);
             // Only where an earlier pass has removed what they make void: a copy that begins now relies on that.
-            retention.removeOnlyBelow(Math.min(range.startOffset(), log.removableBelow()));
+            retention.removeOnlyBelow(Math.min(compaction.firstDirtyOffset(), log.removableBelow()));
             for (SegmentLease source : group) {
                 transactions.addAborted(compaction.abortedTransactions(source.baseOffset(), endOf(source)));
                 retention.keepOldTombstones(source.modifiedMs() > oldTombstonesGoBeforeMs);

@@ -72,6 +72,18 @@ public final class AsideBatches {
         return first;
     }
 
+    /** Deletes the files that have no good batch from {@code offset} on, as a log deletes its segments. */
+    public void eraseBelow(long offset) throws IOException {
+        aside.removeFiles(partition, file -> {
+            long baseOffset = baseOffsetOf(file);
+            if (baseOffset < 0 || baseOffset >= offset) {
+                return false;
+            }
+            Run run = new Run(offset, 0);
+            return walk(file, run) == null && run.nextOffset <= offset;
+        });
+    }
+
     /** Returns the batches that the run has collected; null if there are none. */
     private @Nullable ByteBuffer walk(Path file, Run run) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {

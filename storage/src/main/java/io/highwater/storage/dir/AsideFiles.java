@@ -97,6 +97,12 @@ public final class AsideFiles {
         }
     }
 
+    /** Selects files, and may read them. */
+    @FunctionalInterface
+    public interface FileTest {
+        boolean test(Path file) throws IOException;
+    }
+
     /** @param topicId null if it cannot be read */
     private record Folder(
             Path path,
@@ -226,6 +232,30 @@ public final class AsideFiles {
         }
     }
 
+    /** Deletes some files of a partition, and each folder that has no records left. */
+    public synchronized void removeFiles(TopicIdPartition partition, FileTest isGone) throws IOException {
+        if (!isRead) {
+            read();
+        }
+        boolean hasShrunk = false;
+        for (Rank rank : List.of(routine, rare)) {
+            for (Folder folder : List.copyOf(rank.folders)) {
+                if (partition.topicId().equals(folder.topicId) && isOf(partition, folder.path)) {
+                    for (Path file : list(folder.path)) {
+                        hasShrunk |= isGone.test(file) && Files.deleteIfExists(file);
+                    }
+                    if (sizeOf(folder.path) == 0) {
+                        LOG.atLevel(rank == rare ? Level.INFO : Level.DEBUG)
+                                .log("Deleted {} with its records", delete(rank, folder));
+                    }
+                }
+            }
+        }
+        if (hasShrunk) {
+            read();
+        }
+    }
+
     /** The size of all that is kept. Does not wait. */
     public long sizeBytes() {
         return sizeBytes;
@@ -233,12 +263,11 @@ public final class AsideFiles {
 
     /** The folders of a partition, the newest first. Any of them may be deleted at any time. */
     public List<Path> foldersOf(TopicIdPartition partition) throws IOException {
-        String wanted = nameOf(partition);
         List<Folder> found = new ArrayList<>();
         for (Path path : list(root)) {
             Matcher name = FOLDER.matcher(path.getFileName().toString());
             if (name.matches()
-                    && (name.group(2).equals(wanted) || name.group(2).equals(wanted + ROUTINE_SUFFIX))
+                    && isOf(partition, path)
                     && Files.isDirectory(path)
                     && PartitionMetadata.match(path, partition.topicId()) == PartitionMetadata.Match.SAME) {
                 found.add(new Folder(path, Long.parseLong(name.group(1)), 0, partition.topicId()));
@@ -248,6 +277,12 @@ public final class AsideFiles {
                 .sorted(Comparator.comparingLong(Folder::createdMs).reversed())
                 .map(Folder::path)
                 .toList();
+    }
+
+    private static boolean isOf(TopicIdPartition partition, Path folder) {
+        String name = folder.getFileName().toString();
+        String afterTime = name.substring(name.indexOf('-') + 1);
+        return afterTime.equals(nameOf(partition)) || afterTime.equals(nameOf(partition) + ROUTINE_SUFFIX);
     }
 
     private static String nameOf(TopicIdPartition partition) {

@@ -45,6 +45,9 @@ final class LogState {
     /** The records below it were deleted on purpose, or before the log was opened. They are not kept aside. */
     volatile long ownStartOffset;
 
+    /** See {@link SharedLog#erasedOffset}. */
+    volatile long erasedOffset;
+
     /** See {@link LogAges#deletion}. */
     volatile LogAges.@Nullable Deletion lastDeletion;
 
@@ -194,6 +197,7 @@ final class LogState {
         transactionsEndOffset = Math.min(transactionsEndOffset, offset);
         start = new Start(Math.min(logStartOffset(), offset), Math.min(localStartOffset(), offset));
         ownStartOffset = Math.min(ownStartOffset, offset);
+        erasedOffset = Math.min(erasedOffset, offset);
         copiedEndOffset = Math.min(copiedEndOffset, offset);
         committedEndOffset = Math.min(committedEndOffset, offset);
         outdateReads();
@@ -214,6 +218,7 @@ final class LogState {
     synchronized void startedAt(long logStart, long offset) {
         start = new Start(logStart, offset);
         ownStartOffset = 0;
+        erasedOffset = Math.min(erasedOffset, logStart);
         committedEndOffset = 0;
         copiedEndOffset = LogTiering.UNKNOWN;
         logEndOffset = offset;

@@ -218,6 +218,11 @@ public final class PartitionLog extends SharedLog implements AutoCloseable {
         return truncation.raiseStart(offset);
     }
 
+    /** Raises {@link #erasedOffset}, at most to the log start. */
+    public void noteErasureBelow(long offset) {
+        state.erasedOffset = Math.max(state.erasedOffset, Math.min(offset, logStartOffset()));
+    }
+
     /** Keeps such segments aside before the log begins anew at its leader's start. Waits for the disk; nothing may be appended. */
     public void keepAsideBelow(long leaderLogStart, long nowMs) throws IOException {
         retention.keepAsideBelow(leaderLogStart, nowMs);

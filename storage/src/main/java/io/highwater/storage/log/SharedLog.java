@@ -164,6 +164,11 @@ public abstract sealed class SharedLog implements LogOffsets permits PartitionLo
         return segment == null ? state.segments.firstBaseOffset() : segment.baseOffset();
     }
 
+    /** DeleteRecords has asked to delete all below it; 0 if this process has not learned of such a request. */
+    public long erasedOffset() {
+        return state.erasedOffset;
+    }
+
     /** All below it has been compacted; 0 if nothing has. */
     public long firstDirtyOffset() {
         return state.firstDirtyOffset;

@@ -19,6 +19,8 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class AsideBatchesTest {
     private static final TopicIdPartition ORDERS = new TopicIdPartition(Uuid.randomUuid(), 0, "orders");
@@ -63,6 +65,30 @@ class AsideBatchesTest {
         assertThat(read(kept, 2, 1000)).isEmpty();
         assertThat(read(kept, 4, 1000)).containsExactly("4@1", "6@1", "8@1");
         assertThat(read(kept, 74, 1000)).as("nothing confirms its offset").isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 0 4 8", "3, 0 4 8", "4, 4 8", "7, 4 8", "8, 8", "12, ''"})
+    void aFileIsErasedWithItsLastRecord(long deletedBelow, String left) throws IOException {
+        TopicIdPartition other = new TopicIdPartition(ORDERS.topicId(), 1, "orders");
+        keep(other, 0, batches(1, 0));
+        for (long offset = 0; offset < 12; offset += 4) {
+            keep(ORDERS, offset, batches(1, offset, offset + 2));
+        }
+        AsideFiles aside = aside();
+
+        AsideBatches.of(aside, ORDERS).eraseBelow(deletedBelow);
+
+        List<String> found = new ArrayList<>();
+        for (long offset = 0; offset < 12; offset += 4) {
+            if (!read(AsideBatches.of(aside, ORDERS), offset, 1).isEmpty()) {
+                found.add(Long.toString(offset));
+            }
+        }
+        assertThat(String.join(" ", found)).isEqualTo(left);
+        assertThat(aside.foldersOf(ORDERS)).hasSameSizeAs(found);
+        assertThat(aside.foldersOf(other)).hasSize(1);
+        assertThat(aside.sizeBytes()).isEqualTo((1L + 2L * found.size()) * BATCH_BYTES);
     }
 
     private AsideFiles aside() {

@@ -2,9 +2,9 @@ package io.highwater.broker.api.fetch;
 
 import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.api.SliceRecords;
+import io.highwater.broker.inspection.RemovalMarkField;
 import io.highwater.broker.partition.FetchOutcome;
 import io.highwater.broker.partition.Partition;
-import io.highwater.broker.peer.RemovalMarkField;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.replication.EpochEnd;

@@ -12,7 +12,7 @@ import io.highwater.broker.cluster.balance.plan.PartitionFacts;
 import io.highwater.broker.cluster.balance.state.CurrentMoves;
 import io.highwater.broker.cluster.balance.state.StoredMoves;
 import io.highwater.broker.config.LiveConfig;
-import io.highwater.broker.peer.LeaderChangeField;
+import io.highwater.broker.inspection.LeaderChangeField;
 import io.highwater.broker.peer.PeerRequests;
 import io.highwater.controlplane.BrokerView;
 import io.highwater.controlplane.ClusterImage;

@@ -2,8 +2,8 @@ package io.highwater.broker.replicas.health;
 
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.LiveConfig;
+import io.highwater.broker.inspection.LeaderChangeField;
 import io.highwater.broker.peer.HealthFields;
-import io.highwater.broker.peer.LeaderChangeField;
 import io.highwater.broker.peer.PeerRequest;
 import io.highwater.broker.peer.PeerRequests;
 import io.highwater.broker.peer.Registrations;

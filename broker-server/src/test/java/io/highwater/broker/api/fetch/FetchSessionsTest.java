@@ -110,7 +110,7 @@ class FetchSessionsTest {
                 .toList();
         FetchSession session = new FetchSession(1, false, three);
         session.tell(three.get(0), answer(7, 0, Errors.NONE));
-        var atEnd = new FetchOutcome(Errors.NONE, 7, 7, 0, LogSlice.empty(-1, -1, -1), null, null, -1, -1);
+        var atEnd = new FetchOutcome(Errors.NONE, 7, 7, 0, LogSlice.empty(-1, -1, -1), null, null, -1, -1, null);
         List<RestingFetch> rests = new ArrayList<>();
 
         assertThat(session.rest(three.get(0), atEnd, rest -> rests.add(rest) && agrees))

@@ -1,4 +1,4 @@
-package io.highwater.broker.peer;
+package io.highwater.broker.inspection;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

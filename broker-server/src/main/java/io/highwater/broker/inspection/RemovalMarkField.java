@@ -1,4 +1,4 @@
-package io.highwater.broker.peer;
+package io.highwater.broker.inspection;
 
 import io.highwater.replication.RemovalMark;
 import java.nio.ByteBuffer;
@@ -11,16 +11,18 @@ public final class RemovalMarkField {
     /** Fetch has tagged fields from this version on. */
     public static final int FROM_VERSION = 12;
 
-    /** The offsets {@code removedBelow} and {@code cleanBelow} (int64). */
+    /** The offsets {@code removedBelow}, {@code cleanBelow} and {@code erasedBelow} (int64). */
     private static final int TAG = 10_008;
 
-    private static final int SIZE_BYTES = 2 * Long.BYTES;
+    private static final int SIZE_BYTES = 3 * Long.BYTES;
 
     private RemovalMarkField() {}
 
     public static RawTaggedField write(RemovalMark mark) {
-        ByteBuffer out =
-                ByteBuffer.allocate(SIZE_BYTES).putLong(mark.removedBelow()).putLong(mark.cleanBelow());
+        ByteBuffer out = ByteBuffer.allocate(SIZE_BYTES)
+                .putLong(mark.removedBelow())
+                .putLong(mark.cleanBelow())
+                .putLong(mark.erasedBelow());
         return new RawTaggedField(TAG, out.array());
     }
 
@@ -29,7 +31,7 @@ public final class RemovalMarkField {
         for (RawTaggedField field : answer.unknownTaggedFields()) {
             if (field.tag() == TAG && field.size() == SIZE_BYTES) {
                 ByteBuffer in = ByteBuffer.wrap(field.data());
-                return new RemovalMark(in.getLong(), in.getLong());
+                return new RemovalMark(in.getLong(), in.getLong(), in.getLong());
             }
         }
         return null;
