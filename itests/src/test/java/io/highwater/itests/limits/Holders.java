@@ -66,6 +66,7 @@ final class Holders implements AutoCloseable {
     private void hold(Object client, Socket plain, ByteBuffer request, int withheldBytes) throws IOException {
         plain.setReceiveBufferSize(SLOW_BYTES);
         plain.setSoLinger(true, 0);
+        plain.bind(new InetSocketAddress("127.0.0.2", 0)); // clients with one user and address count as one
         plain.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
         if (closed.getCount() == 0) {
             return;
