@@ -90,7 +90,7 @@ public enum Cause {
             "The controller has refused to create the topic of groups, of transactions or of share groups. Usually its replication factor is higher than the number of brokers."),
     COORDINATOR_FAILED(
             Section.NODES,
-            "A broker could not load a partition of the topic of groups, of transactions or of share groups. What is stored in that partition cannot be used, and is not listed."),
+            "A broker could not load a partition of the topic of groups, of transactions or of share groups. What is stored in that partition cannot be used, and requests to list it fail."),
     RESTORE_UNFINISHED(Section.NODES, "The restore of the cluster, or of a topic, is not finished."),
 
     PARTITION_OFFLINE(

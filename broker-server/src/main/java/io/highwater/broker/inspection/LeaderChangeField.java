@@ -22,6 +22,9 @@ public record LeaderChangeField(long id, List<TopicPartition> partitions) {
     /** In one field. The controller writes at most 10,000 records for one request. */
     public static final int MAX_PARTITIONS = 1_000;
 
+    /** In a row. Each waits two seconds for the same offset, and a follower leaves the ISR after 30 by default. */
+    public static final int MAX_QUESTIONS = 15;
+
     /** The id (int64), and for each partition its topic (int16 length, UTF-8) and index (int32). */
     private static final int TAG = 10_010;
 

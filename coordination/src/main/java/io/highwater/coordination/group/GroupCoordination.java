@@ -527,10 +527,10 @@ public final class GroupCoordination extends Coordinator<GroupCoordinatorService
     public CompletableFuture<ListGroupsResponseData> listGroups(
             GroupRequestContext caller, ListGroupsRequestData request) {
         // The library leaves out the groups of a partition that it could not load, and reports no error.
+        // Clients would repeat the request after any other error of a coordinator, until their timeout.
         return ask(service -> service.listGroups(caller.asContext(), request))
-                .thenApply(listed -> loadFailures().isEmpty()
-                        ? listed
-                        : listed.setErrorCode(Errors.COORDINATOR_NOT_AVAILABLE.code()));
+                .thenApply(listed ->
+                        loadFailures().isEmpty() ? listed : listed.setErrorCode(Errors.NOT_COORDINATOR.code()));
     }
 
     /** Describes classic groups; one entry per id asked for. */

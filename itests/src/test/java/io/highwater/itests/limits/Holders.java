@@ -73,7 +73,10 @@ final class Holders implements AutoCloseable {
         }
         Socket socket = tls == null ? plain : tls.createSocket(plain, "localhost", port, false);
         send(socket, request, request.remaining() - withheldBytes);
-        if (withheldBytes == 0 && socket.getInputStream().read() >= 0) {
+        if (withheldBytes == 0) {
+            if (socket.getInputStream().read() < 0) {
+                return;
+            }
             answered.add(client);
         }
         while (pause() && manner != Manner.RESET) {

@@ -70,6 +70,7 @@ class HoldersIT {
     private SSLSocketFactory tls;
     private Admin admin;
     private int turn;
+    private long slowestWriteMs;
 
     enum Held {
         REQUESTS,
@@ -130,8 +131,11 @@ class HoldersIT {
         cluster.close();
     }
 
+    /** All, or only those of {@code -Dhighwater.held=SEGMENTS}. */
     static Stream<Arguments> ways() {
         return Stream.of(Held.values())
+                .filter(held ->
+                        System.getProperty("highwater.held", held.name()).equals(held.name()))
                 .flatMap(held -> Stream.of(Manner.values())
                         .flatMap(manner -> Stream.of(false, true).map(usesTls -> Arguments.of(held, manner, usesTls))));
     }
@@ -140,6 +144,7 @@ class HoldersIT {
     @MethodSource("ways")
     @Timeout(300)
     void aBystanderLosesNoConnectionAndNoWrite(Held held, Manner manner, boolean usesTls) throws Exception {
+        slowestWriteMs = 0;
         double shortagesBefore = shortages(held);
         try (Holders holders = new Holders(port(usesTls), usesTls ? tls : null, manner)) {
             add(holders, held);
@@ -153,21 +158,14 @@ class HoldersIT {
                                 : shortages(held) > shortagesBefore;
                     });
 
-            long startNanos = System.nanoTime();
             writeSmallRecords();
             long offset = write(bystanders.getFirst(), OTHER, 0, 100_000);
             admin.createTopics(List.of(new NewTopic("new-" + turn, 1, (short) 1)))
                     .all()
                     .get();
-            long writtenNanos = System.nanoTime();
             await("a bystander reads").atMost(Duration.ofSeconds(90)).until(() -> canRead(offset));
-            System.out.printf(
-                    "%s, %s, TLS %s: writes took %d ms, a read %d ms%n",
-                    held,
-                    manner,
-                    usesTls,
-                    (writtenNanos - startNanos) / 1_000_000,
-                    (System.nanoTime() - writtenNanos) / 1_000_000);
+        } finally {
+            System.out.printf("%s, %s, TLS %s: the slowest write took %d ms%n", held, manner, usesTls, slowestWriteMs);
         }
 
         writeSmallRecords();
@@ -206,8 +204,10 @@ class HoldersIT {
         }
     }
 
-    private static long write(RawConnection connection, String topic, int index, int bytes) throws IOException {
+    private long write(RawConnection connection, String topic, int index, int bytes) throws IOException {
+        long startNanos = System.nanoTime();
         ProduceResponseData response = connection.call(produce(topic, index, bytes), 8);
+        slowestWriteMs = Math.max(slowestWriteMs, (System.nanoTime() - startNanos) / 1_000_000);
         assertThat(response).as("the response on a bystander's connection").isNotNull();
         var result = response.responses().iterator().next().partitionResponses().getFirst();
         assertThat(Errors.forCode(result.errorCode())).isEqualTo(Errors.NONE);

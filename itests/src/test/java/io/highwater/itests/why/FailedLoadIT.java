@@ -13,12 +13,11 @@ import io.highwater.testkit.TestBroker;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.ListGroupsOptions;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.NotCoordinatorException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -63,9 +62,6 @@ class FailedLoadIT {
         assertThat(why.encode()).contains("COORDINATOR_FAILED", "__consumer_offsets-1", "Could not read");
         assertThat(Http.json(broker, "/api/why").encode()).contains("could not load some of its groups");
         assertThat(Http.json(broker, "/api/groups").encode()).contains("\"complete\":false");
-        assertThatThrownBy(() -> admin.listGroups(new ListGroupsOptions().timeoutMs(1_000))
-                        .all()
-                        .get())
-                .isInstanceOf(ExecutionException.class);
+        assertThatThrownBy(() -> admin.listGroups().all().get()).hasCauseInstanceOf(NotCoordinatorException.class);
     }
 }

@@ -54,6 +54,7 @@ public final class AsideFiles {
     private static final Pattern FOLDER = Pattern.compile("(\\d{1,18})-(.+)");
     private static final String ROUTINE_SUFFIX = ".below-start";
     private static final String CAUSE = "cause.txt";
+    private static final String REPLACED = "offsets-were-reused";
     private static final int MAX_TOPIC_CHARS = 200;
 
     private final Path logDirectory;
@@ -93,6 +94,11 @@ public final class AsideFiles {
 
         /** Whether healthy logs lose such bytes all the time. They are kept in silence, unflushed, and give way first. */
         default boolean isRoutine() {
+            return false;
+        }
+
+        /** Whether the log gets other records at these offsets, so that a deletion there does not mean these. */
+        default boolean isReplaced() {
             return false;
         }
     }
@@ -193,6 +199,9 @@ public final class AsideFiles {
                 FileTree.delete(folder);
                 return null;
             }
+            if (content.isReplaced()) {
+                Files.createFile(folder.resolve(REPLACED));
+            }
             label(folder, partition, cause, content.isRoutine());
             (content.isRoutine() ? routine : rare).add(new Folder(folder, nowMs, written, partition.topicId()));
             sizeBytes = rare.sizeBytes + routine.sizeBytes;
@@ -232,7 +241,7 @@ public final class AsideFiles {
         }
     }
 
-    /** Deletes some files of a partition, and each folder that has no records left. */
+    /** Deletes some files of a partition, and each folder that has no records left. Spares {@link Content#isReplaced}. */
     public synchronized void removeFiles(TopicIdPartition partition, FileTest isGone) throws IOException {
         if (!isRead) {
             read();
@@ -240,7 +249,9 @@ public final class AsideFiles {
         boolean hasShrunk = false;
         for (Rank rank : List.of(routine, rare)) {
             for (Folder folder : List.copyOf(rank.folders)) {
-                if (partition.topicId().equals(folder.topicId) && isOf(partition, folder.path)) {
+                if (partition.topicId().equals(folder.topicId)
+                        && isOf(partition, folder.path)
+                        && !Files.exists(folder.path.resolve(REPLACED))) {
                     for (Path file : list(folder.path)) {
                         hasShrunk |= isGone.test(file) && Files.deleteIfExists(file);
                     }

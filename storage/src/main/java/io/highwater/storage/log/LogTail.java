@@ -21,6 +21,11 @@ public record LogTail(SharedLog log, long fromOffset) implements AsideFiles.Cont
         }
     }
 
+    @Override
+    public boolean isReplaced() {
+        return true;
+    }
+
     private CutBytes bytesOf(List<SegmentLease> segments) throws IOException {
         SegmentLease first = segments.get(0);
         if (fromOffset <= first.baseOffset()) {

@@ -91,6 +91,29 @@ class AsideBatchesTest {
         assertThat(aside.sizeBytes()).isEqualTo((1L + 2L * found.size()) * BATCH_BYTES);
     }
 
+    @Test
+    void recordsWhoseOffsetsWereReusedAreNotErased() throws IOException {
+        AsideFiles aside = aside();
+        aside.keep(ORDERS, "an unclean election", new AsideFiles.Content() {
+            @Override
+            public boolean writeTo(Path folder, long maxBytes) throws IOException {
+                Files.write(
+                        SegmentFiles.file(folder, 0, SegmentFiles.LOG),
+                        batches(1, 0).array());
+                return true;
+            }
+
+            @Override
+            public boolean isReplaced() {
+                return true;
+            }
+        });
+
+        AsideBatches.of(aside, ORDERS).eraseBelow(100);
+
+        assertThat(read(AsideBatches.of(aside, ORDERS), 0, 1)).containsExactly("0@1");
+    }
+
     private AsideFiles aside() {
         return new AsideFiles(directory, () -> new AsideFiles.Limits(1 << 20, 1_000), () -> nowMs++);
     }

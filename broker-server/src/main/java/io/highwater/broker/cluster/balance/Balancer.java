@@ -25,13 +25,13 @@ import io.highwater.text.Phrases;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import org.apache.kafka.common.TopicPartition;
@@ -50,6 +50,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Balancer implements ImageListener, AutoCloseable {
     static final Logger LOG = LoggerFactory.getLogger(Balancer.class);
+    private static final String UNPREPARED = "the leader has not confirmed that its followers have all records";
 
     private static final long TICK_MS = 250;
 
@@ -280,16 +281,21 @@ public final class Balancer implements ImageListener, AutoCloseable {
                 .limit(MAX_ENDED_FACTORS)
                 .forEach(request -> ended.put(request.name(), null));
         if (round.balanced()) {
+            int unelected = 0;
             for (List<PartitionFacts> some : round.elect().stream()
                     .gather(Gatherers.windowFixed(LeaderChangeField.MAX_PARTITIONS))
                     .toList()) {
-                controller.elect(reader.prepareLeaderChange(some));
+                List<PartitionFacts> ready = reader.prepareLeaderChange(some);
+                controller.elect(ready);
+                unelected += some.size() - ready.size();
             }
             ended.put(
                     StoredMoves.BALANCE,
-                    status.problems().isEmpty()
-                            ? StoredMoves.DONE
-                            : status.problems().get(0).sentence());
+                    !status.problems().isEmpty()
+                            ? status.problems().get(0).sentence()
+                            : unelected == 0
+                                    ? StoredMoves.DONE
+                                    : "Not all preferred leaders lead: " + UNPREPARED + ".");
             LOG.info("the request to balance has ended");
         }
         if (!ended.isEmpty()) {
@@ -298,12 +304,19 @@ public final class Balancer implements ImageListener, AutoCloseable {
     }
 
     private void reassign(Round round) throws InterruptedException {
-        List<Move> start = withPreparedLeaders(round.start());
-        List<PartitionFacts> all = new ArrayList<>(round.cancel());
+        Set<PartitionFacts> unprepared = prepareLeaders(round);
+        unprepared.forEach(partition -> scheduler.onRefused(partition, UNPREPARED, clock.monotonicMs()));
+        List<Move> start = round.start().stream()
+                .filter(move -> !unprepared.contains(move.partition()))
+                .toList();
+        List<PartitionFacts> cancel = round.cancel().stream()
+                .filter(each -> !unprepared.contains(each))
+                .toList();
+        List<PartitionFacts> all = new ArrayList<>(cancel);
         start.forEach(move -> all.add(move.partition()));
         Function<PartitionFacts, @Nullable String> refusal;
         try {
-            Map<TopicPartition, String> refused = controller.reassign(start, round.cancel());
+            Map<TopicPartition, String> refused = controller.reassign(start, cancel);
             refusal = partition -> refused.get(new TopicPartition(partition.topic(), partition.index()));
         } catch (BalanceException e) {
             refusal = partition -> e.getMessage();
@@ -314,7 +327,7 @@ public final class Balancer implements ImageListener, AutoCloseable {
                 scheduler.onRefused(partition, reason, clock.monotonicMs());
             }
         }
-        round.cancel().forEach(partition -> LOG.info("cancelling the move of {}", partition.name()));
+        cancel.forEach(partition -> LOG.info("cancelling the move of {}", partition.name()));
         for (Move move : start) {
             if (!move.adding().isEmpty() || move.changesFactor()) {
                 PartitionFacts partition = move.partition();
@@ -328,24 +341,23 @@ public final class Balancer implements ImageListener, AutoCloseable {
         }
     }
 
-    /** A move that only removes replicas changes the leader at once. In any other, the leader itself picks the moment. */
-    private List<Move> withPreparedLeaders(List<Move> moves) throws InterruptedException {
-        Predicate<Move> deposes = move -> move.adding().isEmpty()
-                && move.removing().contains(move.partition().leader());
-        Set<PartitionFacts> ready = Set.copyOf(reader.prepareLeaderChange(moves.stream()
-                .filter(deposes)
-                .map(Move::partition)
-                .limit(LeaderChangeField.MAX_PARTITIONS)
-                .toList()));
-        List<Move> prepared = new ArrayList<>();
-        for (Move move : moves) {
-            if (!deposes.test(move) || ready.contains(move.partition())) {
-                prepared.add(move);
-            } else {
-                scheduler.onRefused(move.partition(), "the followers lack acknowledged records", clock.monotonicMs());
-            }
-        }
-        return prepared;
+    /**
+     * A move that only removes the leader changes it at once, and so does the cancelling of one whose new replica leads. In
+     * any other move, the leader itself picks the moment. Returns the partitions that are not ready for that.
+     */
+    private Set<PartitionFacts> prepareLeaders(Round round) throws InterruptedException {
+        Set<PartitionFacts> deposed = new LinkedHashSet<>();
+        round.cancel().stream()
+                .filter(each -> each.adding().contains(each.leader()))
+                .forEach(deposed::add);
+        round.start().stream()
+                .filter(move -> move.adding().isEmpty()
+                        && move.removing().contains(move.partition().leader()))
+                .forEach(move -> deposed.add(move.partition()));
+        reader.prepareLeaderChange(
+                        deposed.stream().limit(LeaderChangeField.MAX_PARTITIONS).toList())
+                .forEach(deposed::remove);
+        return deposed;
     }
 
     private static void logProblems(MoveStatus status, MoveStatus before) {

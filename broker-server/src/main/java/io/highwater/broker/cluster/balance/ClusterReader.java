@@ -114,7 +114,8 @@ final class ClusterReader {
         directories.forEach((id, response) -> addSizes(id, response, sizes));
         ClusterImage now = image.get();
         onBrokers(now); // the end of flapping is no change of the metadata
-        IntPredicate waitsForCopies = id -> directories.containsKey(id) && !NewReplicasField.isIn(directories.get(id));
+        IntPredicate waitsForCopies = id -> id != PartitionView.NO_LEADER
+                && !(directories.containsKey(id) && NewReplicasField.isIn(directories.get(id)));
         List<PartitionFacts> partitions = partitions(now, sizes, waitsForCopies);
         long nowMs = clock.monotonicMs();
         SortedMap<Integer, BrokerFacts> brokers = new TreeMap<>();
@@ -161,18 +162,27 @@ final class ClusterReader {
                     request.unknownTaggedFields().add(new LeaderChangeField(0, names).write());
                     requests.put(leader, request);
                 });
-        Set<TopicPartition> ready = new HashSet<>();
-        ask(surveys, requests::get).forEach((leader, response) -> {
-            LeaderChangeField answer = LeaderChangeField.read(response.unknownTaggedFields());
-            if (answer != null) {
-                ready.addAll(answer.partitions());
-            } else if (response.errorCode() == Errors.NONE.code()) {
-                partitions.stream().filter(each -> each.leader() == leader).forEach(each -> ready.add(nameOf(each)));
+        for (int question = 1; ; question++) {
+            Map<Integer, DescribeLogDirsResponseData> responses = ask(surveys, requests::get);
+            Set<TopicPartition> ready = new HashSet<>();
+            responses.forEach((leader, response) -> {
+                LeaderChangeField answer = LeaderChangeField.read(response.unknownTaggedFields());
+                if (answer != null) {
+                    ready.addAll(answer.partitions());
+                } else if (response.errorCode() == Errors.NONE.code()) {
+                    partitions.stream()
+                            .filter(each -> each.leader() == leader)
+                            .forEach(each -> ready.add(nameOf(each)));
+                }
+            });
+            Map<Boolean, List<PartitionFacts>> byReadiness = partitions.stream()
+                    .collect(Collectors.partitioningBy(
+                            each -> each.leader() == PartitionView.NO_LEADER || ready.contains(nameOf(each))));
+            if (question == LeaderChangeField.MAX_QUESTIONS
+                    || byReadiness.get(false).stream().noneMatch(each -> responses.containsKey(each.leader()))) {
+                return byReadiness.get(true);
             }
-        });
-        return partitions.stream()
-                .filter(each -> each.leader() == PartitionView.NO_LEADER || ready.contains(nameOf(each)))
-                .toList();
+        }
     }
 
     private static TopicPartition nameOf(PartitionFacts partition) {

@@ -55,9 +55,17 @@ final class LeaderReturns {
     /** By the present leader. Any thread. */
     private final Map<Integer, Question> questions = new ConcurrentHashMap<>();
 
-    /** @param sentAtMs of the first response with it; null before that */
+    /**
+     * @param number counts the questions in a row about these partitions
+     * @param sentAtMs of the first response with it; null before that
+     */
     private record Question(
-            LeaderChangeField field, @Nullable Long sentAtMs) {}
+            LeaderChangeField field, int number, @Nullable Long sentAtMs) {
+        static Question about(List<TopicPartition> partitions, int number) {
+            long id = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
+            return new Question(new LeaderChangeField(id, partitions), number, null);
+        }
+    }
 
     LeaderReturns(Context context, ControlPlane controlPlane, ClusterHealth health, BrokerConfig config, long nowMs) {
         this.context = context;
@@ -115,8 +123,7 @@ final class LeaderReturns {
                     if (leader == PartitionView.NO_LEADER) {
                         elect(names);
                     } else {
-                        long id = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
-                        questions.putIfAbsent(leader, new Question(new LeaderChangeField(id, names), null));
+                        questions.putIfAbsent(leader, Question.about(names, 1));
                     }
                 });
     }
@@ -125,7 +132,8 @@ final class LeaderReturns {
     @Nullable
     LeaderChangeField questionFor(int brokerId, long nowMs) {
         Question open = questions.computeIfPresent(
-                brokerId, (same, asked) -> asked.sentAtMs == null ? new Question(asked.field, nowMs) : asked);
+                brokerId,
+                (same, asked) -> asked.sentAtMs == null ? new Question(asked.field, asked.number, nowMs) : asked);
         return open == null ? null : open.field;
     }
 
@@ -136,9 +144,13 @@ final class LeaderReturns {
             questions.remove(brokerId);
             ClusterImage image = controlPlane.image();
             Set<TopicPartition> ready = Set.copyOf((answer == null ? open.field : answer).partitions());
-            elect(open.field.partitions().stream()
-                    .filter(name -> ready.contains(name) && isLedBy(brokerId, name, image))
-                    .toList());
+            Map<Boolean, List<TopicPartition>> byReadiness = open.field.partitions().stream()
+                    .filter(name -> isLedBy(brokerId, name, image))
+                    .collect(Collectors.partitioningBy(ready::contains));
+            elect(byReadiness.get(true));
+            if (!byReadiness.get(false).isEmpty() && open.number < LeaderChangeField.MAX_QUESTIONS) {
+                questions.put(brokerId, Question.about(byReadiness.get(false), open.number + 1));
+            }
         }
     }
 

@@ -97,11 +97,11 @@ public final class DeadLetterQueue {
                 });
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // thenCompose uses the inner future
     private boolean hasTopic(String group) {
         return !settings.apply(group).deadLetterTopic().isEmpty();
     }
 
+    @SuppressWarnings("FutureReturnValueIgnored") // thenCompose uses the inner future
     private CompletableFuture<Attempt> attempt(String group, Partition source, List<DeadLetters> letters) {
         String name = settings.apply(group).deadLetterTopic();
         Callable<CompletableFuture<Attempt>> send =

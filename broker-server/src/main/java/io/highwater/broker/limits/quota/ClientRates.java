@@ -57,6 +57,14 @@ public final class ClientRates {
 
     /** One quota of one client, which may share it with others. */
     record Share(Key key, double perSecond, double burstSeconds, Cache<Key, Use> uses) {
+        /** Of an amount that was taken from another share, the part that would have cost more time here. */
+        double unpaidPartOf(@Nullable Share old) {
+            if (old == null || !old.key.equals(key)) {
+                return 1;
+            }
+            return perSecond < old.perSecond ? 1 - perSecond / old.perSecond : 0;
+        }
+
         /** Uses the quota. Returns how long the client must wait, in nanoseconds. */
         long take(double amount, long nowNanos) {
             Use use = uses.get(key, added -> new Use(new RateBucket(perSecond, burstSeconds, nowNanos)));

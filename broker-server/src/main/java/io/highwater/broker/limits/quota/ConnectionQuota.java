@@ -190,15 +190,17 @@ public final class ConnectionQuota {
         if (change == null) {
             return;
         }
+        Share oldProduce = produce;
+        Share oldFetch = fetch;
         produce = active.share(QuotaKind.PRODUCE, byCallback.of(QuotaKind.PRODUCE));
         fetch = active.share(QuotaKind.FETCH, byCallback.of(QuotaKind.FETCH));
         time = active.share(QuotaKind.REQUEST, byCallback.of(QuotaKind.REQUEST));
         held = false;
         if (produce != null && produces) {
-            hold(produce.take((double) change.produceBytes(), nowNanos), nowNanos);
+            hold(produce.take(change.produceBytes() * produce.unpaidPartOf(oldProduce), nowNanos), nowNanos);
         }
         if (fetch != null && fetches) {
-            hold(fetch.take((double) change.fetchBytes(), nowNanos), nowNanos);
+            hold(fetch.take(change.fetchBytes() * fetch.unpaidPartOf(oldFetch), nowNanos), nowNanos);
         }
     }
 

@@ -56,7 +56,7 @@ public record Move(PartitionFacts partition, List<Integer> to) {
     String whyNotNow(Set<Integer> leaving) {
         if (!adding().isEmpty() && partition.pausesWritesToMove()) {
             return "min.insync.replicas is above the number of replicas, and the leader, broker " + partition.leader()
-                    + ", would refuse writes during the copy; upgrade it to Highwater 0.11, or lower that setting";
+                    + ", is silent or older than Highwater 0.11, so it may refuse writes during the copy";
         }
         List<Integer> behind = without(without(partition.replicas(), partition.inSync()), leaving);
         boolean empties = !Collections.disjoint(removing(), leaving);

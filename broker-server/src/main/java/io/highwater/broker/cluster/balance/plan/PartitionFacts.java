@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param replicas the preferred leader first; during a reassignment, those that are added and removed too
  * @param leader negative if there is none
  * @param minInSyncSetting {@code min.insync.replicas} of its topic
- * @param leaderWaitsForCopies whether its leader is a Kafka or an older release, for which a replica counts towards the
+ * @param leaderWaitsForCopies whether its leader may be a Kafka or an older release, for which a replica counts towards the
  *     minimum before it is copied
  * @param bytes the size of its log on a broker's disk
  * @param copiedBytes the size on each broker of {@code adding}, if it is known
