@@ -110,6 +110,7 @@ class HoldersIT {
         for (int i = 0; i < BYSTANDERS; i++) {
             boolean usesTls = i % 2 == 1;
             bystanders.add(new RawConnection(usesTls ? tls.createSocket() : new Socket(), port(usesTls)));
+            write(bystanders.getLast(), OTHER, 0, 100); // a connection without a handshake would time out
         }
         Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
         for (int index = 0; index < PARTITIONS; index++) {
