@@ -53,10 +53,12 @@ class ReleasedJobsIT {
             second.start();
 
             eventually().until(() -> UnfinishedFactorChange.minimum(admin), "2"::equals);
-            assertThat(Clients.described(admin, UnfinishedFactorChange.TOPIC)
-                            .get(0)
-                            .isr())
-                    .hasSize(2);
+            eventually()
+                    .until(() -> Clients.described(admin, UnfinishedFactorChange.TOPIC)
+                                    .get(0)
+                                    .isr()
+                                    .size()
+                            == 2);
         }
     }
 }
