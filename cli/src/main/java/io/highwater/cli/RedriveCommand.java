@@ -8,7 +8,8 @@ import java.util.Set;
 
 /** {@code highwater redrive}. */
 final class RedriveCommand extends TransferCommand {
-    private final Option<String> groups = text("--group NAME", "only the letters of this share group; can be repeated");
+    private final Option<String> groups =
+            text("--group NAME", "only the letters of this group or connector; can be repeated");
     private final Option<String> topics =
             text("--topic NAME", "only the letters for records of this topic; can be repeated");
     private final Option<Boolean> useCopies =

@@ -45,6 +45,7 @@ class CopyIT {
     static void start(@TempDir Path store) {
         topics = new StoredTopics(HighwaterTestCluster.builder()
                 .brokers(2)
+                .config("log.cleaner.backoff.ms", "100")
                 .config("highwater.tiered.store", "file:" + store)
                 .start());
     }
@@ -106,7 +107,8 @@ class CopyIT {
                 producer.flush();
                 switch (value) {
                     case "aborted" -> producer.abortTransaction();
-                    case "open" -> assertThat(topics.run(0, copy)).contains("open transaction at offset 6");
+                    case "open" ->
+                        assertThat(topics.run(3, copy + " --wait 0")).contains("open transaction at offset 6");
                     default -> producer.commitTransaction();
                 }
             }
@@ -218,6 +220,78 @@ class CopyIT {
         topics.run(0, copy);
 
         assertThat(topics.contents(target)).isEqualTo(topics.contents(source));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aLogThatHasLostCopiedRecordsEndsTheCopyAlsoIfItHasGrownAgain(boolean isSource) throws Exception {
+        String shortened = isSource ? source : target;
+        try (StoredTopics own =
+                new StoredTopics(HighwaterTestCluster.builder().brokers(3).start())) {
+            own.cluster.createTopic(isSource ? target : source, List.of(List.of(1)), Map.of());
+            own.cluster.createTopic(
+                    shortened,
+                    List.of(List.of(3, 2)),
+                    Map.of("min.insync.replicas", "1", "unclean.leader.election.enable", "true"));
+            own.write(List.of(record(source, 0, null, null, "a")));
+            own.run(0, copy);
+            own.cluster.broker(2).stop();
+            own.write(List.of(record(source, 0, null, null, "b"), record(source, 0, null, null, "c")));
+            own.run(0, copy);
+            own.cluster.broker(3).kill();
+            own.cluster.broker(2).start();
+            own.write(Stream.of("x", "y", "z")
+                    .map(value -> record(shortened, 0, null, null, value))
+                    .toList());
+
+            assertThat(own.run(1, copy))
+                    .contains((isSource ? "source's " : "target's ") + shortened + "-0 has lost the offsets 1 to 2");
+        }
+    }
+
+    @Test
+    void tombstonesThatMayBeGoneSinceTheLastRunEndTheCopy() {
+        topics.cluster.createTopic(
+                source,
+                1,
+                1,
+                Map.of(
+                        "cleanup.policy",
+                        "compact",
+                        "segment.ms",
+                        "1",
+                        "min.cleanable.dirty.ratio",
+                        "0",
+                        "delete.retention.ms",
+                        "0"));
+        topics.write(List.of(record(source, 0, null, "deleted", "value")));
+        topics.run(0, copy);
+        topics.write(List.of(record(source, 0, null, "deleted", null)));
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(2))
+                .pollInterval(Duration.ofSeconds(1))
+                .until(() -> {
+                    topics.write(List.of(record(source, 0, null, "other", "value")));
+                    return topics.read(source).getFirst().offset() > 1;
+                });
+
+        assertThat(topics.run(1, copy)).contains("from offset 1 on", "keeps deleted keys");
+        assertThat(topics.values(target)).containsExactly("value");
+        assertThat(topics.run(3, copy + " --force")).contains("The target may differ");
+    }
+
+    @Test
+    void aCopyIsNotCopiedBackAsAWhole() {
+        topics.cluster.createTopic(source, 1);
+        write("a", "b");
+        topics.run(0, copy);
+        topics.write(List.of(record(target, 0, null, null, "new")));
+        String back = "copy " + target + " " + source;
+
+        assertThat(topics.run(1, back)).contains(target + " is a copy of " + source);
+        topics.run(0, back + " --offset 2");
+
+        assertThat(topics.values(source)).containsExactly("a", "b", "new");
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.highwater.cli;
 import static io.highwater.cli.StoredTopics.anyRecord;
 import static io.highwater.cli.StoredTopics.letter;
 import static io.highwater.cli.StoredTopics.record;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.harness.OwnThread;
@@ -10,6 +11,7 @@ import io.highwater.itests.rig.Clients;
 import io.highwater.itests.share.ShareGroups;
 import io.highwater.testkit.Fault;
 import io.highwater.testkit.HighwaterTestCluster;
+import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +27,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("long")
 @Tag("gate")
@@ -161,13 +165,42 @@ class RedriveIT {
         topics.deleteBefore(jobs, 2);
 
         assertThat(topics.run(3, redrive)).contains("retention has deleted", "offsets 0-1", "--use-copies sends: 1");
+        long startMs = System.currentTimeMillis();
         assertThat(topics.run(3, redrive + " --use-copies")).contains("Sent 1 ", "copies from letters");
+        assertThat(topics.read(jobs).getLast().timestamp()).isGreaterThanOrEqualTo(startMs);
         assertThat(topics.values(jobs)).containsExactly("c", "c", "b");
         assertThat(Clients.readAll(topics.cluster.bootstrapServers(), jobs)
                         .getLast()
                         .headers())
                 .extracting(Header::key)
                 .containsExactly("schema");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"__connect.errors.", "__streams.errors.", "kafka_dlt-original-", "kafka_original-"})
+    void theLettersOfOtherFrameworksAreSentToo(String prefix) {
+        boolean isSpring = prefix.startsWith("kafka_");
+        topics.cluster.createTopic(jobs, 1);
+        write(jobs, "a", "b");
+        var letter = record(letters, 0, null, null, isSpring ? "b, serialized again" : "b");
+        letter.headers()
+                .add(prefix + "topic", jobs.getBytes(UTF_8))
+                .add(prefix + "partition", isSpring ? new byte[Integer.BYTES] : "0".getBytes(UTF_8))
+                .add(
+                        prefix + "offset",
+                        isSpring ? ByteBuffer.allocate(Long.BYTES).putLong(1).array() : "1".getBytes(UTF_8));
+        topics.write(List.of(letter));
+
+        assertThat(topics.run(0, redrive)).contains("Sent 1 ");
+        assertThat(topics.run(0, redrive)).contains("Sent 0 ");
+        assertThat(topics.values(jobs)).containsExactly("a", "b", "b");
+    }
+
+    @Test
+    void aTopicWithoutAnyLetterIsNoSuccess() {
+        write(letters, "plain");
+
+        assertThat(topics.run(3, redrive)).contains("No record names its original");
     }
 
     @Test

@@ -29,6 +29,8 @@ final class BatchReader {
     /** It asks only for offsets that exist, so a broker waits only for its tiered store. */
     private static final int MAX_WAIT_MS = 500;
 
+    static final long NO_GAP = Long.MAX_VALUE;
+
     private final Leaders leaders;
     private final BufferSupplier buffers = BufferSupplier.create();
 
@@ -36,8 +38,9 @@ final class BatchReader {
      * What a partition has from an offset on. The first batch may begin before that offset.
      *
      * @param isDeleted whether retention has deleted all up to {@code next}
+     * @param firstGap from this offset on, compaction has removed records; {@link #NO_GAP} if it has not
      */
-    record Chunk(List<SourceBatch> batches, long next, boolean isDeleted) {}
+    record Chunk(List<SourceBatch> batches, long next, boolean isDeleted, long firstGap) {}
 
     interface RecordVisitor {
         void visit(RawRecord record, long producerId) throws IOException, InterruptedException;
@@ -120,7 +123,7 @@ final class BatchReader {
                 throw new IOException(
                         partition.topicPartition() + " has lost the records from offset " + offset + " on");
             }
-            return new Chunk(List.of(), start, true);
+            return new Chunk(List.of(), start, true, NO_GAP);
         }
         Errors.forCode(data.errorCode()).maybeThrow();
         AbortedTransactions aborted = new AbortedTransactions(data);
@@ -128,10 +131,15 @@ final class BatchReader {
         ByteBuffer bytes = records.buffer().slice();
         List<SourceBatch> batches = new ArrayList<>();
         long next = offset;
+        long firstGap = NO_GAP;
         int position = 0;
         for (RecordBatch batch : records.batches()) {
             if (!batch.isValid()) {
                 throw new KafkaException(partition.topicPartition() + " has a corrupt batch at offset " + next);
+            }
+            Integer count = batch.countOrNull();
+            if (batch.baseOffset() > next || (count != null && count < batch.nextOffset() - batch.baseOffset())) {
+                firstGap = Math.min(firstGap, next);
             }
             next = batch.nextOffset();
             if (aborted.isVisible(batch)) {
@@ -139,6 +147,6 @@ final class BatchReader {
             }
             position += batch.sizeInBytes();
         }
-        return new Chunk(batches, next, false);
+        return new Chunk(batches, next, false, firstGap);
     }
 }

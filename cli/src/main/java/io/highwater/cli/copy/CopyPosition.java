@@ -3,6 +3,7 @@ package io.highwater.cli.copy;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,6 +14,9 @@ import org.jspecify.annotations.Nullable;
  * @param pending the end of the step that the intent is for
  * @param deleted the number of offsets that retention has deleted before this copy could read them
  * @param targetEnd the sum of the target's high watermarks after a finished run, or else -1
+ * @param source the offsets that were read
+ * @param target its ends before the step of the intent, or after a finished run
+ * @param readAtMs the target has all tombstones that the source had by then
  */
 record CopyPosition(
         TimeRange times,
@@ -21,8 +25,12 @@ record CopyPosition(
         List<Long> pending,
         @Nullable Intent intent,
         long deleted,
-        long targetEnd) {
-    static CopyPosition of(Map<String, List<Long>> entry) throws IOException {
+        long targetEnd,
+        LogMarks source,
+        LogMarks target,
+        long readAtMs) {
+    /** @param writtenAtMs of the entry, for one of 0.10 */
+    static CopyPosition of(Map<String, List<Long>> entry, long writtenAtMs) throws IOException {
         List<Long> about = entry.getOrDefault("copy", List.of());
         if (about.size() < 5) {
             throw new IOException("the position in " + PositionTopic.NAME + " cannot be read; --again ignores it");
@@ -34,14 +42,19 @@ record CopyPosition(
                 entry.getOrDefault("pending", List.of()),
                 Intent.in(entry),
                 about.get(3),
-                about.get(4));
+                about.get(4),
+                LogMarks.in(entry, "source"),
+                LogMarks.in(entry, "target"),
+                about.size() > 5 ? about.get(5) : writtenAtMs);
     }
 
     Map<String, List<Long>> asEntry() {
-        Map<String, List<Long>> entry = Map.of(
-                "copy", List.of(times.fromMs(), times.untilMs(), (long) targetPartitions, deleted, targetEnd),
+        Map<String, List<Long>> entry = new TreeMap<>(Map.of(
+                "copy", List.of(times.fromMs(), times.untilMs(), (long) targetPartitions, deleted, targetEnd, readAtMs),
                 "next", next,
-                "pending", pending);
+                "pending", pending));
+        entry.putAll(source.asFields("source"));
+        entry.putAll(target.asFields("target"));
         return intent == null ? entry : intent.addedTo(entry);
     }
 

@@ -22,4 +22,9 @@ public record CopyRequest(
         boolean repartitions,
         String choice,
         boolean isAgain,
-        boolean isForced) {}
+        boolean isForced) {
+    /** Whether the range has all that is written later, so that a run can go on to a newer end. */
+    boolean reachesEnd() {
+        return endOffset == Long.MAX_VALUE && times.untilMs() == Long.MAX_VALUE && (offset == null || offset >= 0);
+    }
+}

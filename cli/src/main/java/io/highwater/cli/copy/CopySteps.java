@@ -12,6 +12,7 @@ import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.utils.Utils;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the range of a copy, and turns it into steps. On the hot path. For one thread at a time. */
 final class CopySteps {
@@ -28,8 +29,14 @@ final class CopySteps {
     /**
      * @param ends the offsets behind the step
      * @param deleted a sentence for each range that retention has deleted first
+     * @param gap one place from which compaction has removed records; null if there is none
      */
-    record Read(Step step, List<Long> ends, List<String> deleted, long deletedOffsets) {}
+    record Read(
+            Step step,
+            List<Long> ends,
+            List<String> deleted,
+            long deletedOffsets,
+            @Nullable Place gap) {}
 
     CopySteps(
             BatchReader reader,
@@ -51,6 +58,7 @@ final class CopySteps {
         Map<Integer, List<SourceBatch>> fetched = new TreeMap<>();
         List<String> deleted = new ArrayList<>();
         long deletedOffsets = 0;
+        Place gap = null;
         for (var open = open(next, limits); !open.isEmpty(); open = isExact ? open(next, limits) : Map.of()) {
             var chunks = reader.fetch(open, Step.MAX_BYTES, IsolationLevel.READ_COMMITTED);
             for (int index = 0; index < limits.size(); index++) {
@@ -62,6 +70,7 @@ final class CopySteps {
                                 + sources.get(index).topicPartition() + " were deleted before they could be copied.");
                         deletedOffsets += end - next.get(index);
                     }
+                    gap = gap == null && chunk.firstGap() < end ? new Place(sources.get(index), chunk.firstGap()) : gap;
                     fetched.computeIfAbsent(index, unused -> new ArrayList<>())
                             .addAll(isExact ? detached(chunk.batches(), end) : chunk.batches());
                     next.set(index, end);
@@ -73,7 +82,7 @@ final class CopySteps {
             int index = each.getKey();
             pack(sources.get(index).partition(), each.getValue(), from.get(index), next.get(index), packed);
         }
-        return new Read(Step.of(packed), next, deleted, deletedOffsets);
+        return new Read(Step.of(packed), next, deleted, deletedOffsets, gap);
     }
 
     /** A repeated step can take a fetch for each partition, and a batch would keep its whole response in memory. */

@@ -18,6 +18,7 @@ import io.highwater.cli.restore.TargetTopic;
 import io.highwater.scheduling.Clock;
 import io.highwater.text.Phrases;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -45,6 +46,8 @@ final class CopyTarget {
             MIN_COMPACTION_LAG_MS_CONFIG,
             MAX_MESSAGE_BYTES_CONFIG,
             MESSAGE_TIMESTAMP_AFTER_MAX_MS_CONFIG);
+
+    private static final String TIERING = "tiered storage";
 
     private final Leaders writers;
     private final ClusterAccess from;
@@ -129,6 +132,14 @@ final class CopyTarget {
         return rules;
     }
 
+    /** For at least so long the source keeps a tombstone. */
+    long sourceDeleteRetentionMs() {
+        ConfigEntry setting = sourceSettings.get(DELETE_RETENTION_MS_CONFIG);
+        return setting == null
+                ? Duration.ofDays(1).toMillis()
+                : Math.min(Long.MAX_VALUE / 2, Long.parseLong(setting.value()));
+    }
+
     /** A position outlives the records that it stands for. */
     private void checkEarlierRecords(List<LogBounds> logs) throws IOException {
         Integer only = request.repartitions() ? null : request.partition();
@@ -169,14 +180,11 @@ final class CopyTarget {
         try {
             inherited = topic.settingsIfCreated(partitions, replicas, settings);
         } catch (IOException e) {
-            if (!(e.getCause() instanceof InvalidConfigurationException)
-                    || !settings.keySet().removeIf(name -> name.matches("(remote|local\\.retention)\\..*"))) {
+            if (!(e.getCause() instanceof InvalidConfigurationException)) {
                 throw e;
             }
+            leaveOutRefused(topic, replicas, settings);
             inherited = topic.settingsIfCreated(partitions, replicas, settings);
-            console.note(
-                    topic.name() + " gets no tiered storage, which its cluster refuses. All its records stay on the"
-                            + " brokers' disks.");
         }
         for (var needed : neededSettings().entrySet()) {
             ConfigEntry otherwise = inherited.get(needed.getKey());
@@ -190,6 +198,38 @@ final class CopyTarget {
                 + " partitions, a replication factor of " + replicas
                 + (settings.isEmpty() ? "" : ", and " + settings) + ".");
         return rules;
+    }
+
+    /** Such as the settings that Kafka 4 has dropped. Those of tiered storage need each other, so they are tried together. */
+    private void leaveOutRefused(TargetTopic topic, int replicas, Map<String, String> settings)
+            throws IOException, InterruptedException {
+        Map<String, Map<String, String>> groups = new TreeMap<>();
+        settings.forEach((name, value) -> groups.computeIfAbsent(
+                        name.matches("(remote|local\\.retention)\\..*") ? TIERING : name, unused -> new TreeMap<>())
+                .put(name, value));
+        Map<String, String> accepted = new TreeMap<>();
+        // The others are tried beside these, which a copy cannot do without.
+        ESSENTIAL.stream().map(groups::remove).filter(Objects::nonNull).forEach(accepted::putAll);
+        var unusedOfEssential = topic.settingsIfCreated(1, replicas, accepted);
+        for (var group : groups.entrySet()) {
+            Map<String, String> tried = new TreeMap<>(accepted);
+            tried.putAll(group.getValue());
+            try {
+                var unused = topic.settingsIfCreated(1, replicas, tried);
+                accepted = tried;
+            } catch (IOException e) {
+                if (!(e.getCause() instanceof InvalidConfigurationException refusal)) {
+                    throw e;
+                }
+                console.note(
+                        group.getKey().equals(TIERING)
+                                ? topic.name()
+                                        + " gets no tiered storage, which its cluster refuses. All its records stay on the brokers' disks."
+                                : topic.name() + " does not get " + group.getValue() + ", which its cluster refuses: "
+                                        + refusal.getMessage());
+            }
+        }
+        settings.keySet().retainAll(accepted.keySet());
     }
 
     private Map<String, String> ownSettings(int replicas) {

@@ -18,59 +18,86 @@ import org.jspecify.annotations.Nullable;
  *
  * @param hasTopicId whether the letter itself names the id in {@code original}. Those of Kafka do not
  * @param checksum of its copy of the original's key and value; {@link #NO_COPY} if it has none
+ * @param isCopyExact whether that copy has the original's bytes
+ * @param originalTimestamp -1 if the letter does not say
  */
-record DeadLetter(Place place, long timestamp, String group, Place original, boolean hasTopicId, long checksum) {
+record DeadLetter(
+        Place place,
+        long timestamp,
+        String group,
+        Place original,
+        boolean hasTopicId,
+        long checksum,
+        boolean isCopyExact,
+        long originalTimestamp) {
     static final long NO_COPY = -1;
-
-    private static final String TOPIC_ID = "__highwater.topic.id";
 
     /** Null for any other record. */
     static @Nullable DeadLetter of(TopicIdPartition partition, RawRecord record) {
         List<Header> headers = record.headers();
-        Origin origin = Origin.ofDeadLetter(headers);
-        String topic = origin == null ? null : origin.topic();
-        Integer index = origin == null ? null : origin.partition();
-        Long offset = origin == null ? null : origin.offset();
+        LetterFormat format = LetterFormat.of(headers);
+        if (format == null) {
+            return null;
+        }
+        String topic = format.topic(headers);
+        long index = format.number(headers, "partition");
+        long offset = format.number(headers, "offset");
         if (topic == null
-                || index == null
-                || offset == null
+                || index < 0
+                || index > Integer.MAX_VALUE
+                || offset < 0
                 || !Topic.isValid(topic)
                 || InternalTopics.contains(topic)) {
             return null;
         }
-        String id = Origin.last(headers, TOPIC_ID);
+        String id = format == LetterFormat.SHARE_GROUP ? Origin.last(headers, LetterFormat.TOPIC_ID) : null;
         if (id != null && !id.matches("[\\w-]{22}")) {
             return null;
         }
         return new DeadLetter(
                 new Place(partition, record.offset()),
                 record.timestamp(),
-                Objects.requireNonNullElse(Origin.last(headers, "__dlq.errors.group"), "")
-                        .intern(),
+                format.group(headers).intern(),
                 new Place(
-                        new TopicIdPartition(id == null ? Uuid.ZERO_UUID : Uuid.fromString(id), index, topic.intern()),
+                        new TopicIdPartition(
+                                id == null ? Uuid.ZERO_UUID : Uuid.fromString(id), (int) index, topic.intern()),
                         offset),
                 id != null,
-                record.key() == null && record.value() == null ? NO_COPY : record.checksum());
+                record.key() == null && record.value() == null ? NO_COPY : record.checksum(),
+                !format.isSpring(),
+                format.isSpring() ? format.number(headers, "timestamp") : -1);
     }
 
-    /** The original as the letter has it: without the last header of each name that letters add. */
-    static RawRecord copyIn(RawRecord letter) {
+    /**
+     * The original as the letter has it: without the last header of each name that the letter adds. It gets the given
+     * time, because retention has just deleted records that are as old as the letter.
+     */
+    static RawRecord copyIn(RawRecord letter, long nowMs) {
         List<Header> headers = new ArrayList<>(letter.headers());
+        LetterFormat format = Objects.requireNonNull(LetterFormat.of(headers));
         Set<String> removed = new HashSet<>();
         for (int i = headers.size() - 1; i >= 0; i--) {
             String name = headers.get(i).key();
-            if ((name.startsWith("__dlq.errors.") || name.equals(TOPIC_ID)) && removed.add(name)) {
+            if (format.adds(name) && removed.add(name)) {
                 headers.remove(i);
             }
         }
-        return RawRecord.of(
-                0, letter.timestamp(), letter.codec(), letter.key(), letter.value(), headers.toArray(Header[]::new));
+        return RawRecord.of(0, nowMs, letter.codec(), letter.key(), letter.value(), headers.toArray(Header[]::new));
     }
 
     /** A letter without an id is taken to be for the topic that has the name now. */
     DeadLetter assuming(Uuid topicId) {
-        return hasTopicId ? this : new DeadLetter(place, timestamp, group, original.inTopic(topicId), false, checksum);
+        return hasTopicId
+                ? this
+                : new DeadLetter(
+                        place,
+                        timestamp,
+                        group,
+                        original.inTopic(topicId),
+                        false,
+                        checksum,
+                        isCopyExact,
+                        originalTimestamp);
     }
 
     /** Of two letters for one place, the one that says more about the record that is there now. */
@@ -84,8 +111,12 @@ record DeadLetter(Place place, long timestamp, String group, Place original, boo
     /** Null if the record at the original's place is the one that this letter stands for, as far as can be known. */
     @Nullable
     Unsent doubt(RawRecord found) {
-        if (checksum != NO_COPY) {
+        if (originalTimestamp >= 0 && originalTimestamp != found.timestamp()) {
+            return Unsent.REPLACED;
+        } else if (checksum != NO_COPY && (isCopyExact || checksum == found.checksum())) {
             return checksum == found.checksum() ? null : Unsent.REPLACED;
+        } else if (originalTimestamp >= 0) {
+            return null;
         }
         return !hasTopicId && found.timestamp() > timestamp ? Unsent.NEWER_THAN_LETTER : null;
     }

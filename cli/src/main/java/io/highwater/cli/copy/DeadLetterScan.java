@@ -47,11 +47,10 @@ final class DeadLetterScan {
     /** One letter for each place of an original. */
     NavigableMap<Place, DeadLetter> read(BatchReader reader, TopicDescription topic)
             throws IOException, InterruptedException {
-        for (LogBounds log : cluster.bounds(ClusterAccess.partitionsOf(topic))) {
+        for (LogBounds log : cluster.settledBounds(ClusterAccess.partitionsOf(topic))) {
             TopicIdPartition partition = log.partition();
             if (log.hasOpenTransaction()) {
-                console.note(partition.topicPartition() + " is read up to an open transaction at offset " + log.stable()
-                        + ".");
+                report.onUnread(new Place(partition, log.stable()));
             }
             reader.forEach(partition, log.start(), log.stable(), IsolationLevel.READ_COMMITTED, (record, producer) -> {
                 onRecord(DeadLetter.of(partition, record));
@@ -75,6 +74,7 @@ final class DeadLetterScan {
             report.foreign++;
             return;
         }
+        report.letters++;
         // An interrupted step is repeated as a whole, although a time such as "1 hour ago" has moved since.
         boolean isInTime = request.times().covers(read.timestamp())
                 || interrupted.contains(read.original().inTopic(Uuid.ZERO_UUID));

@@ -3,39 +3,59 @@ package io.highwater.cli.copy;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.UUID;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.utils.Utils;
 
 /** Follows one compacted partition, for records that have the keys of some originals, and so are newer values. */
 final class NewerValues {
+    private static final UUID NO_KEY = new UUID(0, 0);
+
     private final Leaders leaders;
     private final BatchReader reader;
     private final TopicIdPartition partition;
     private final Set<Long> ownProducers;
 
-    /** By key, the offset of the newest value. */
-    private final Map<ByteBuffer, Long> newest = new HashMap<>();
+    /** The offsets of the originals whose keys are taken when it comes to them. */
+    private final Set<Long> expected = new HashSet<>();
+
+    private final Set<Long> found = new HashSet<>();
+
+    /** By the hash of a key, the offset of the newest value. A run can have many long keys. */
+    private final Map<UUID, Long> newest = new HashMap<>();
 
     /** The same when the original was written again. */
-    private final Map<ByteBuffer, Long> beforeOwn = new HashMap<>();
+    private final Map<UUID, Long> beforeOwn = new HashMap<>();
 
     private long next;
 
     /**
-     * @param originals of one partition, all with keys
+     * @param originals of one partition
      * @param ownProducers what these write is no newer value, but one of the originals
      */
-    NewerValues(Leaders leaders, BatchReader reader, SortedMap<Place, RawRecord> originals, Set<Long> ownProducers) {
+    NewerValues(Leaders leaders, BatchReader reader, SortedSet<Place> originals, Set<Long> ownProducers) {
         this.leaders = leaders;
         this.reader = reader;
-        this.partition = originals.firstKey().partition();
+        this.partition = originals.first().partition();
         this.ownProducers = ownProducers;
-        this.next = originals.firstKey().offset();
-        originals.forEach((place, record) -> newest.put(record.key(), place.offset()));
+        this.next = originals.first().offset();
+        originals.forEach(place -> expected.add(place.offset()));
+    }
+
+    /** Before the first {@link #catchUp}, for an original that may not be in the log any more. */
+    void watch(Place original, RawRecord record) {
+        newest.merge(hashOf(record), original.offset(), Math::max);
+    }
+
+    /** Whether it has come to this original, and so has followed its key since. */
+    boolean hasFound(Place original) {
+        return found.contains(original.offset());
     }
 
     /** Reads on to the present end. A record of an open transaction counts. */
@@ -48,22 +68,31 @@ final class NewerValues {
     }
 
     boolean isOutdated(Place original, RawRecord record) {
-        return newest.getOrDefault(record.key(), 0L) > original.offset();
+        return newest.getOrDefault(hashOf(record), 0L) > original.offset();
     }
 
     /** Whether a newer value came between the last look and the write of this original. */
     boolean hasReplaced(Place original, RawRecord record) {
-        return beforeOwn.getOrDefault(record.key(), 0L) > original.offset();
+        return beforeOwn.getOrDefault(hashOf(record), 0L) > original.offset();
     }
 
     private void onRecord(RawRecord record, long producerId) {
-        ByteBuffer key = record.key();
+        UUID key = hashOf(record);
+        if (expected.remove(record.offset())) {
+            found.add(record.offset());
+            newest.putIfAbsent(key, record.offset());
+        }
         Long offset = newest.get(key);
         if (offset != null && ownProducers.contains(producerId)) {
-            beforeOwn.put(record.detached().key(), offset);
+            beforeOwn.put(key, offset);
         } else if (offset != null) {
             newest.put(key, Math.max(offset, record.offset()));
         }
         leaders.cluster.retries().console().progress("Looking for newer values in " + partition.topicPartition());
+    }
+
+    private static UUID hashOf(RawRecord record) {
+        ByteBuffer key = record.key();
+        return key == null ? NO_KEY : UUID.nameUUIDFromBytes(Utils.toArray(key));
     }
 }

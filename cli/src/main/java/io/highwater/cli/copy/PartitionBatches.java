@@ -105,6 +105,10 @@ final class PartitionBatches {
         try (OutputStream out = compression.wrapForOutput(bytes, RecordBatch.MAGIC_VALUE_V2)) {
             out.write(open.array(), HEADER_BYTES, open.position() - HEADER_BYTES);
         }
-        return bytes.buffer();
+        // A step keeps its batches, and similar records can shrink to a thousandth.
+        ByteBuffer filled = bytes.buffer();
+        return filled.position() > filled.capacity() / 2
+                ? filled
+                : ByteBuffer.allocate(filled.position()).put(filled.flip());
     }
 }

@@ -51,6 +51,8 @@ final class PositionTopic {
     /** All entries before this offset are known. */
     private long end;
 
+    private long writtenAtMs;
+
     /**
      * @param job begins the keys of the job's entries, and those of no other job
      * @param isAllowed if not, it has no entries and keeps none
@@ -82,6 +84,13 @@ final class PositionTopic {
                 : Optional.of("this login lacks " + Phrases.list(missing) + " on " + NAME);
     }
 
+    static boolean isReadable(Leaders leaders) throws IOException, InterruptedException {
+        return leaders.cluster
+                .topic(NAME)
+                .missingRights(List.of(AclOperation.READ, AclOperation.DESCRIBE_CONFIGS), leaders.brokers)
+                .isEmpty();
+    }
+
     /** The entries by their names. Creates nothing. */
     Map<String, Map<String, List<Long>>> read() throws IOException, InterruptedException {
         Optional<TopicDescription> found =
@@ -96,6 +105,11 @@ final class PositionTopic {
         partition = ClusterAccess.partitionsOf(found.get()).get(0);
         return readUpTo(
                 partition, leaders.cluster.bounds(List.of(partition)).get(0).highWatermark());
+    }
+
+    /** When the newest entry of {@link #read} was written. */
+    long writtenAtMs() {
+        return writtenAtMs;
     }
 
     /** After {@link #read}. An empty entry is deleted. Fails if another run has written an entry of the job since. */
@@ -148,6 +162,7 @@ final class PositionTopic {
             ByteBuffer key = record.key();
             String text = key == null ? "" : Utils.utf8(key);
             if (text.startsWith(job)) {
+                writtenAtMs = record.timestamp();
                 values.compute(
                         text.substring(job.length()),
                         (name, former) -> record.detached().value());

@@ -1,6 +1,7 @@
 package io.highwater.cli.copy;
 
 import io.highwater.cli.backup.BackupConsole;
+import io.highwater.scheduling.Clock;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -101,6 +102,7 @@ public final class Redrive {
     private void send(NavigableMap<Place, DeadLetter> letters, ScatteredRecords records, RedriveSteps steps)
             throws IOException, InterruptedException {
         NavigableMap<Place, Place> originalsOfCopies = new TreeMap<>();
+        steps.expect(letters.navigableKeySet());
         records.read(letters.navigableKeySet(), new ScatteredRecords.Visitor() {
             @Override
             public void onFound(Place original, RawRecord record) throws IOException, InterruptedException {
@@ -132,7 +134,9 @@ public final class Redrive {
         records.read(originalsOfCopies.navigableKeySet(), new ScatteredRecords.Visitor() {
             @Override
             public void onFound(Place place, RawRecord letter) throws IOException, InterruptedException {
-                steps.add(Objects.requireNonNull(originalsOfCopies.get(place)), DeadLetter.copyIn(letter));
+                steps.add(
+                        Objects.requireNonNull(originalsOfCopies.get(place)),
+                        DeadLetter.copyIn(letter, Clock.SYSTEM.wallMs()));
             }
 
             @Override

@@ -12,6 +12,7 @@ import org.apache.kafka.common.TopicPartition;
 
 /** Counts what has become of the records of a dead-letter topic, and says it. */
 final class RedriveReport {
+    long letters;
     long foreign;
     long filtered;
     long repeated;
@@ -26,6 +27,13 @@ final class RedriveReport {
 
     private final SortedSet<Place> replacedNewer = new TreeSet<>();
 
+    private final SortedSet<Place> unread = new TreeSet<>();
+
+    /** The letters of a partition are behind an open transaction from there on. */
+    void onUnread(Place from) {
+        unread.add(from);
+    }
+
     void onReplacedNewer(Place original) {
         replacedNewer.add(original);
     }
@@ -35,19 +43,25 @@ final class RedriveReport {
     }
 
     boolean isComplete() {
-        return unsent.isEmpty() && replacedNewer.isEmpty();
+        return unsent.isEmpty() && replacedNewer.isEmpty() && unread.isEmpty() && (letters > 0 || foreign == 0);
     }
 
     List<String> lines(boolean isDryRun) {
         List<String> lines = new ArrayList<>();
         lines.add((isDryRun ? "Would send " : "Sent ") + sent + " records back to their partitions.");
-        add(lines, sentCopies, "Of these, copies from letters, without the original's timestamp");
+        add(lines, sentCopies, "Of these, copies from letters, with the present time");
         add(lines, replacedNewer.size(), "Of these, originals that have replaced a value written at that moment");
         addPlaces(lines, replacedNewer);
         add(lines, sentBefore, "Letters whose originals an earlier run has sent");
         add(lines, repeated, "Letters that repeat another one");
         add(lines, filtered, "Letters that the options leave out");
         add(lines, foreign, "Records that are no dead letters");
+        if (letters == 0 && foreign > 0) {
+            lines.add("No record names its original as a letter of a share group, Spring, Connect or Streams does.");
+        }
+        unread.forEach(
+                from -> lines.add(from.partition().topicPartition() + " is read up to an open transaction at offset "
+                        + from.offset() + ". When that has ended, the same command reads the rest."));
         unsent.forEach((reason, places) -> {
             lines.add("Not sent: " + places.size() + " originals are " + reason.reason + ".");
             addPlaces(lines, places);

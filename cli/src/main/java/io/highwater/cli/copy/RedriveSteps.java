@@ -9,10 +9,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.acl.AclOperation;
@@ -35,6 +37,8 @@ final class RedriveSteps {
     private final Set<String> notes = new HashSet<>();
 
     private final NavigableMap<Place, RawRecord> records = new TreeMap<>();
+    private final Map<TopicIdPartition, NewerValues> followed = new HashMap<>();
+    private NavigableSet<Place> expected = new TreeSet<>();
     private long bytes;
     private SentOriginals.@Nullable Interrupted earlier;
 
@@ -71,6 +75,12 @@ final class RedriveSteps {
     /** The next step repeats this one. */
     void repeat(SentOriginals.@Nullable Interrupted step) {
         earlier = step;
+    }
+
+    /** The next steps have these originals, so that a compacted partition is read once for all of them. */
+    void expect(NavigableSet<Place> originals) {
+        expected = originals;
+        followed.clear();
     }
 
     void add(Place original, RawRecord record) throws IOException, InterruptedException {
@@ -126,9 +136,16 @@ final class RedriveSteps {
         for (Place first : records.keySet()) {
             TopicIdPartition partition = first.partition();
             if (rulesOf(partition).isCompacted() && !compacted.containsKey(partition)) {
-                var originals = records.subMap(first, new Place(partition, Long.MAX_VALUE));
-                NewerValues values = new NewerValues(leaders, reader, originals, own);
+                Place end = new Place(partition, Long.MAX_VALUE);
+                NewerValues values = followed.computeIfAbsent(
+                        partition, unused -> new NewerValues(leaders, reader, expected.subSet(first, end), own));
                 values.catchUp();
+                NavigableMap<Place, RawRecord> originals = records.subMap(first, true, end, false);
+                if (!originals.keySet().stream().allMatch(values::hasFound)) { // copies, or compacted meanwhile
+                    values = new NewerValues(leaders, reader, originals.navigableKeySet(), own);
+                    originals.forEach(values::watch);
+                    values.catchUp();
+                }
                 compacted.put(partition, values);
             }
         }

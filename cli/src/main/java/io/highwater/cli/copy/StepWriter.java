@@ -36,6 +36,7 @@ final class StepWriter {
             FIRST_PRODUCER_ID + ThreadLocalRandom.current().nextLong(FIRST_PRODUCER_ID);
     private final Map<TopicIdPartition, Long> written = new HashMap<>();
     private long lastBaseOffset;
+    private Map<TopicIdPartition, Long> storedOfRepeated = Map.of();
 
     interface IntentStore {
         void put(Intent intent) throws IOException, InterruptedException;
@@ -49,6 +50,14 @@ final class StepWriter {
         Unsent(List<NewBatch> batches, long sequence) {
             this.batches = new ArrayDeque<>(batches);
             this.sequence = sequence;
+        }
+
+        /** Leaves out the batches among the first so many records. */
+        void skip(long records) {
+            long end = sequence + records;
+            while (!batches.isEmpty() && sequence + batches.getFirst().count() <= end) {
+                sequence += batches.removeFirst().count();
+            }
         }
     }
 
@@ -90,6 +99,11 @@ final class StepWriter {
                         all.forEach(batch -> written.merge(partition, Long.valueOf(batch.count()), Long::sum)));
     }
 
+    /** So many records of the step that is repeated are in the logs. Their leaders may have forgotten the producer. */
+    void skipWhenRepeating(Map<TopicIdPartition, Long> storedRecords) {
+        storedOfRepeated = storedRecords;
+    }
+
     long producerId() {
         return producerId;
     }
@@ -104,6 +118,10 @@ final class StepWriter {
         Map<TopicIdPartition, Unsent> unsent = new LinkedHashMap<>();
         Iterator<Long> sequences = intent.sequences().iterator();
         step.batches().forEach((partition, batches) -> unsent.put(partition, new Unsent(batches, sequences.next())));
+        if (isRepeated) {
+            unsent.forEach((partition, left) -> left.skip(storedOfRepeated.getOrDefault(partition, 0L)));
+            unsent.values().removeIf(left -> left.batches.isEmpty());
+        }
         boolean isInOrder = true;
         while (isInOrder && !unsent.isEmpty()) {
             isInOrder =
