@@ -20,11 +20,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The command line of {@code bin/highwater}. Exit codes: 0 success, 1 failure with one sentence about the reason, 2
- * wrong usage.
+ * wrong usage, 4 too little heap.
  */
 public final class Commands {
     private static final int REFUSED = 1;
     private static final int WRONG_USAGE = 2;
+    private static final int NO_HEAP = 4;
+    private static final int MAX_CAUSES = 20;
+
+    private static final String NO_HEAP_LINE =
+            Container.ERROR + "the heap of " + (Runtime.getRuntime().maxMemory() >> 20)
+                    + " MiB is full, so the command has not finished: raise HIGHWATER_HEAP";
 
     /** With this property, the launcher learns whether a line is right before it spends time on it. */
     private static final String ONLY_CHECK = "highwater.only.check";
@@ -106,16 +112,27 @@ public final class Commands {
             err.println(Container.ERROR + Phrases.printable(Reason.of(e)) + " (see highwater "
                     + (command == null ? "" : command.name + " ") + "--help)");
             return WRONG_USAGE;
-        } catch (StartRefusedException e) {
-            err.println(Container.ERROR + e.getMessage());
-            return REFUSED;
-        } catch (Exception e) {
+        } catch (Exception | OutOfMemoryError e) {
+            if (lacksHeap(e)) {
+                err.println(NO_HEAP_LINE);
+                return NO_HEAP;
+            } else if (e instanceof StartRefusedException) {
+                err.println(Container.ERROR + e.getMessage());
+                return REFUSED;
+            }
             e.printStackTrace(err);
             if (Container.IS_ENTRY) {
                 err.println(Container.ERROR + Phrases.printable(Reason.of(e)));
             }
             return REFUSED;
         }
+    }
+
+    /** Another thread may have met it first. */
+    private static boolean lacksHeap(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .limit(MAX_CAUSES)
+                .anyMatch(OutOfMemoryError.class::isInstance);
     }
 
     /** The command or subcommand of a line, with its options read and checked. */
