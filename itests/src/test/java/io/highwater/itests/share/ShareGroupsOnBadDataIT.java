@@ -13,8 +13,10 @@ import io.highwater.testkit.HighwaterTestCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
@@ -48,13 +50,16 @@ class ShareGroupsOnBadDataIT {
             }
             cluster.leaderOf(TOPIC, 0).damage(TOPIC, 0, 1);
 
-            try (KafkaShareConsumer<String, String> consumer = ShareGroups.consumer(servers, GROUP, TOPIC, Map.of())) {
-                List<ConsumerRecord<String, String>> records = new ArrayList<>(consume(consumer, 1, record -> ACCEPT));
-                // The leader repairs and hands over at once, so it may deliver these and refuse their acknowledgement.
-                await().pollInSameThread()
-                        .until(() -> consumer.poll(Duration.ofMillis(100)), polled -> !polled.isEmpty())
-                        .forEach(records::add);
-                assertThat(records).extracting(ConsumerRecord::value).isEqualTo(values);
+            try (KafkaShareConsumer<String, String> consumer =
+                    ShareGroups.consumer(servers, GROUP, TOPIC, Map.of("share.acknowledgement.mode", "implicit"))) {
+                // The leader repairs and hands over at once, so it may refuse any acknowledgement, and records come
+                // again.
+                Set<String> delivered = new LinkedHashSet<>();
+                await().pollInSameThread().until(() -> {
+                    consumer.poll(Duration.ofMillis(100)).forEach(record -> delivered.add(record.value()));
+                    return delivered.size() == values.size();
+                });
+                assertThat(delivered).containsExactlyElementsOf(values);
             }
         }
     }
