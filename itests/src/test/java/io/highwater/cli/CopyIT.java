@@ -249,8 +249,10 @@ class CopyIT {
         }
     }
 
-    @Test
-    void tombstonesThatMayBeGoneSinceTheLastRunEndTheCopy() {
+    @ParameterizedTest
+    @ValueSource(strings = {"", " --from 2020-01-01T00:00:00Z"})
+    void tombstonesThatMayBeGoneSinceTheLastRunEndTheCopy(String range) {
+        String copy = this.copy + range;
         topics.cluster.createTopic(
                 source,
                 1,
@@ -288,8 +290,10 @@ class CopyIT {
         topics.write(List.of(record(target, 0, null, null, "new")));
         String back = "copy " + target + " " + source;
 
-        assertThat(topics.run(1, back)).contains(target + " is a copy of " + source);
+        assertThat(topics.run(1, back)).contains(target + " has a copy of " + source);
+        topics.run(1, back + " --repartition");
         topics.run(0, back + " --offset 2");
+        topics.run(1, copy);
 
         assertThat(topics.values(source)).containsExactly("a", "b", "new");
     }

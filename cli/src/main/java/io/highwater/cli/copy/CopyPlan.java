@@ -87,6 +87,17 @@ record CopyPlan(
         return times.untilMs() < asked.fromMs();
     }
 
+    /** Where the earlier run has ended in a partition that this one begins later; null if there is none. */
+    @Nullable
+    Place firstSkipped() {
+        List<Long> next = earlier == null ? List.of() : earlier.next();
+        return IntStream.range(0, Math.min(next.size(), first.size()))
+                .filter(index -> next.get(index) < first.get(index))
+                .mapToObj(index -> new Place(bounds.get(index).partition(), next.get(index)))
+                .findFirst()
+                .orElse(null);
+    }
+
     List<TopicIdPartition> partitions() {
         return bounds.stream().map(LogBounds::partition).toList();
     }

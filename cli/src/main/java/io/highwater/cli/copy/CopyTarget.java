@@ -132,6 +132,10 @@ final class CopyTarget {
         return rules;
     }
 
+    boolean isSourceCompacted() {
+        return TargetRules.of(sourceSettings).isCompacted();
+    }
+
     /** For at least so long the source keeps a tombstone. */
     long sourceDeleteRetentionMs() {
         ConfigEntry setting = sourceSettings.get(DELETE_RETENTION_MS_CONFIG);

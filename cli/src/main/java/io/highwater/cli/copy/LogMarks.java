@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderPartition;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderTopic;
@@ -39,11 +40,11 @@ record LogMarks(List<Long> offsets, List<Long> epochs) {
     }
 
     /** The first of these partitions that has lost records below its mark, as a clause. */
-    Optional<String> lossIn(List<TopicIdPartition> partitions, Leaders leaders)
+    Optional<String> lossIn(List<TopicIdPartition> partitions, Predicate<TopicIdPartition> matters, Leaders leaders)
             throws IOException, InterruptedException {
         Map<TopicIdPartition, Integer> marked = new LinkedHashMap<>();
         for (int index = 0; index < Math.min(offsets.size(), partitions.size()); index++) {
-            if (offsets.get(index) > 0 && epochs.get(index) >= 0) {
+            if (offsets.get(index) > 0 && epochs.get(index) >= 0 && matters.test(partitions.get(index))) {
                 marked.put(partitions.get(index), index);
             }
         }
@@ -75,10 +76,13 @@ record LogMarks(List<Long> offsets, List<Long> epochs) {
             long end = ends.getOrDefault(each.getKey().partition(), -1L);
             long mark = offsets.get(each.getValue());
             if (end >= 0 && end < mark) {
-                return Optional.of(
-                        each.getKey().topicPartition() + " has lost the offsets " + end + " to " + (mark - 1));
+                return Optional.of(loss(each.getKey(), end, mark));
             }
         }
         return Optional.empty();
+    }
+
+    static String loss(TopicIdPartition partition, long from, long end) {
+        return partition.topicPartition() + " has lost the offsets " + from + " to " + (end - 1);
     }
 }

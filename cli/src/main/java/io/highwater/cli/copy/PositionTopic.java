@@ -58,10 +58,14 @@ final class PositionTopic {
      * @param isAllowed if not, it has no entries and keeps none
      */
     PositionTopic(Leaders leaders, String job, boolean isAllowed) {
+        this(job + " #", leaders, isAllowed);
+    }
+
+    private PositionTopic(String prefix, Leaders leaders, boolean isAllowed) {
         this.isAllowed = isAllowed;
         this.leaders = leaders;
         this.writer = new StepWriter(leaders);
-        this.job = job + " #";
+        this.job = prefix;
     }
 
     /** Why this login cannot keep a position; empty if it can. */
@@ -84,11 +88,17 @@ final class PositionTopic {
                 : Optional.of("this login lacks " + Phrases.list(missing) + " on " + NAME);
     }
 
-    static boolean isReadable(Leaders leaders) throws IOException, InterruptedException {
-        return leaders.cluster
-                .topic(NAME)
-                .missingRights(List.of(AclOperation.READ, AclOperation.DESCRIBE_CONFIGS), leaders.brokers)
-                .isEmpty();
+    /** When a job has last written, with whatever options; 0 if it has not, or this login may not know. */
+    static long lastWriteMs(Leaders leaders, String job) throws IOException, InterruptedException {
+        List<AclOperation> rights = List.of(AclOperation.READ, AclOperation.DESCRIBE_CONFIGS);
+        PositionTopic all = new PositionTopic(
+                job + " ",
+                leaders,
+                leaders.cluster
+                        .topic(NAME)
+                        .missingRights(rights, leaders.brokers)
+                        .isEmpty());
+        return all.read().isEmpty() ? 0 : all.writtenAtMs;
     }
 
     /** The entries by their names. Creates nothing. */

@@ -131,12 +131,12 @@ public final class Redrive {
         });
         steps.flush();
         long sentOriginals = report.sent;
+        long nowMs = Clock.SYSTEM.wallMs();
+        steps.expectCopies();
         records.read(originalsOfCopies.navigableKeySet(), new ScatteredRecords.Visitor() {
             @Override
             public void onFound(Place place, RawRecord letter) throws IOException, InterruptedException {
-                steps.add(
-                        Objects.requireNonNull(originalsOfCopies.get(place)),
-                        DeadLetter.copyIn(letter, Clock.SYSTEM.wallMs()));
+                steps.add(Objects.requireNonNull(originalsOfCopies.get(place)), DeadLetter.copyIn(letter, nowMs));
             }
 
             @Override

@@ -40,6 +40,7 @@ final class RedriveSteps {
     private final Map<TopicIdPartition, NewerValues> followed = new HashMap<>();
     private NavigableSet<Place> expected = new TreeSet<>();
     private long bytes;
+    private boolean hasCopies;
     private SentOriginals.@Nullable Interrupted earlier;
 
     private interface Condition {
@@ -81,6 +82,12 @@ final class RedriveSteps {
     void expect(NavigableSet<Place> originals) {
         expected = originals;
         followed.clear();
+        hasCopies = false;
+    }
+
+    /** The next steps have copies from letters, all with the same timestamp. */
+    void expectCopies() {
+        hasCopies = true;
     }
 
     void add(Place original, RawRecord record) throws IOException, InterruptedException {
@@ -118,7 +125,8 @@ final class RedriveSteps {
                     .add(each.getValue());
         }
         if (!records.isEmpty() && !isDryRun) {
-            sent.write(writer, Step.of(packed), records.keySet(), earlier);
+            sent.write(
+                    writer, hasCopies ? Step.of(packed).withTimeOfRun() : Step.of(packed), records.keySet(), earlier);
             earlier = null;
         }
         report.sent += records.size();

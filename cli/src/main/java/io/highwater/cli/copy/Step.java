@@ -9,8 +9,12 @@ import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 import org.apache.kafka.common.utils.internals.Crc32C;
 
-/** The batches that are written between two entries of the {@link PositionTopic}. The same input gives the same step. */
-record Step(Map<TopicIdPartition, List<NewBatch>> batches) {
+/**
+ * The batches that are written between two entries of the {@link PositionTopic}. The same input gives the same step.
+ *
+ * @param hasTimeOfRun whether all records have one timestamp, which another run would choose differently
+ */
+record Step(Map<TopicIdPartition, List<NewBatch>> batches, boolean hasTimeOfRun) {
     /** About so many bytes are read for one step. They bound the memory, and what can be written twice. */
     static final int MAX_BYTES = 8 << 20;
 
@@ -21,7 +25,11 @@ record Step(Map<TopicIdPartition, List<NewBatch>> batches) {
             batches.put(each.getKey(), each.getValue().finish());
         }
         batches.values().removeIf(List::isEmpty);
-        return new Step(batches);
+        return new Step(batches, false);
+    }
+
+    Step withTimeOfRun() {
+        return new Step(batches, true);
     }
 
     long records() {
@@ -45,7 +53,7 @@ record Step(Map<TopicIdPartition, List<NewBatch>> batches) {
             hash = 31 * hash + partition.getKey().partition();
             for (NewBatch batch : partition.getValue()) {
                 int header = DefaultRecordBatch.RECORD_BATCH_OVERHEAD;
-                hash = 31 * (31 * hash + batch.count()) + batch.baseTimestamp();
+                hash = 31 * (31 * hash + batch.count()) + (hasTimeOfRun ? 0 : batch.baseTimestamp());
                 hash = 31 * hash
                         + Crc32C.compute(batch.bytes(), header, batch.bytes().limit() - header);
             }

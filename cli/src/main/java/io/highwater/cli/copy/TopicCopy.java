@@ -6,11 +6,9 @@ import io.highwater.scheduling.ThreadPool;
 import io.highwater.text.Phrases;
 import java.io.IOException;
 import java.time.Instant;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
@@ -42,13 +40,14 @@ public final class TopicCopy {
     private long bytes;
     private long deleted;
     private boolean hasPassedGap;
+    private boolean hasDoubtedGap;
     private long plannedAtMs;
+    private long firstStepMs = Long.MAX_VALUE;
 
-    /** After this time, compaction may have removed tombstones that the target lacks. */
-    private long tombstonesLastUntilMs = Long.MAX_VALUE;
+    /** After this time, compaction may have removed tombstones that an earlier run has not seen. */
+    private long earlierRunLastsUntilMs = Long.MAX_VALUE;
 
-    /** A sentence for each thing that was asked for and that the target lacks. They decide the exit code. */
-    private final Set<String> shortfalls = new LinkedHashSet<>();
+    private long deleteRetentionMs;
 
     /** The clusters may be the same. */
     public TopicCopy(ClusterAccess from, ClusterAccess to, CopyRequest request) {
@@ -60,6 +59,7 @@ public final class TopicCopy {
 
     /** Returns the exit code. */
     public int run(boolean isDryRun) throws IOException, InterruptedException {
+        List<String> shortfalls;
         try (Leaders readers = new Leaders(from);
                 Leaders writers = new Leaders(to)) {
             from.topic(request.source()).checkRights("copy from", List.of(AclOperation.READ), readers.brokers);
@@ -79,23 +79,31 @@ public final class TopicCopy {
             CopyPosition last = positions == null || stored == null || request.isAgain()
                     ? null
                     : CopyPosition.of(stored, positions.writtenAtMs());
-            if (target != null && stored == null) {
-                refuseWayBack(readers, source, target);
+            CopyChecks checks = new CopyChecks(request, readers, writers);
+            if (target != null && positions != null) {
+                checks.refuseWayBack(source, target, positions.writtenAtMs());
             }
             CopyPlan plan = plan(source, last);
             noteRange(plan);
-            CopyTarget checks = new CopyTarget(readers, writers, request, plan);
+            CopyTarget topic = new CopyTarget(readers, writers, request, plan);
+            deleteRetentionMs = topic.sourceDeleteRetentionMs();
             StepWriter writer = new StepWriter(writers);
             CopyPosition earlier = plan.earlier();
             if (target != null && earlier != null) {
-                EarlierRun run = new EarlierRun(earlier, readers, writers);
-                run.checkLogs(plan.partitions(), ClusterAccess.partitionsOf(target));
-                writer.skipWhenRepeating(
-                        isDryRun ? Map.of() : run.storedOfLastStep(ClusterAccess.partitionsOf(target)));
-                tombstonesLastUntilMs = earlier.readAtMs() + checks.sourceDeleteRetentionMs();
+                checks.checkLogs(earlier, plan.partitions(), ClusterAccess.partitionsOf(target));
+                earlierRunLastsUntilMs = earlier.readAtMs() + deleteRetentionMs;
+                Place skipped = topic.isSourceCompacted() ? plan.firstSkipped() : null;
+                if (skipped != null) { // the first record of a time may have been compacted away
+                    onGap(skipped, checks);
+                }
+                if (!isDryRun) {
+                    writer.skipWhenRepeating(checks.storedOfLastStep(earlier, ClusterAccess.partitionsOf(target)));
+                }
             }
-            TargetRules rules = target == null ? checks.create(source, isDryRun) : checks.check(source, target);
+            TargetRules rules = target == null ? topic.create(source, isDryRun) : topic.check(source, target);
             if (isDryRun) {
+                checks.checkRange(plan, plan);
+                checks.shortfalls().forEach(console::note);
                 print("Would copy up to " + plan.offsets() + " records from " + request.source() + " to "
                         + request.target() + ".");
                 return 0;
@@ -106,24 +114,28 @@ public final class TopicCopy {
                 var unused = positions.read();
             }
             List<TopicIdPartition> targets = ClusterAccess.partitionsOf(target);
+            CopyPlan first = plan;
             for (int round = 1; ; round++) {
                 hasPassedGap = false;
                 CopySteps steps = new CopySteps(new BatchReader(readers), plan, targets, rules, request.repartitions());
-                CopyPosition reached = copy(plan, steps, writer, positions, targets);
-                new EarlierRun(reached, readers, writers).checkLogs(plan.partitions(), targets);
-                CopyPlan further = hasPassedGap && request.reachesEnd() ? plan(source, reached) : null;
-                if (further == null || further.offsets() == 0) {
-                    noteShortfalls(further == null ? plan : further);
+                CopyPosition reached = copy(plan, steps, writer, positions, targets, checks);
+                checks.checkLogs(reached, plan.partitions(), List.of());
+                if (!hasPassedGap || !request.reachesEnd()) {
+                    break;
+                }
+                plan = plan(source, reached);
+                earlierRunLastsUntilMs = Long.MAX_VALUE;
+                if (plan.offsets() == 0) {
                     break;
                 } else if (round == MAX_ROUNDS) {
-                    shortfalls.add(
+                    checks.onShortfall(
                             source.name() + " is compacted faster than it is copied, so the target may lack keys."
                                     + " The same command adds them.");
                     break;
                 }
-                plan = further;
-                tombstonesLastUntilMs = Long.MAX_VALUE;
             }
+            checks.checkRange(first, plan);
+            shortfalls = checks.shortfalls();
         }
         print("Copied " + records + " records (" + Phrases.size(bytes) + ") from " + request.source() + " to "
                 + request.target() + "."
@@ -132,56 +144,25 @@ public final class TopicCopy {
         return deleted == 0 && shortfalls.isEmpty() ? 0 : INCOMPLETE;
     }
 
-    private void noteShortfalls(CopyPlan last) {
-        if (last.leavesOut(request.times())) {
-            shortfalls.add(
-                    "That was the rest of an earlier range. Run the command again for the range that it names now.");
-        }
-        for (LogBounds log : last.bounds()) {
-            if (log.hasOpenTransaction() && log.stable() < request.endOffset()) {
-                shortfalls.add(log.partition().topicPartition() + " is copied up to an open transaction at offset "
-                        + log.stable() + ". When that has ended, the same command copies the rest.");
-            }
-        }
-    }
-
-    private void refuseWayBack(Leaders readers, TopicDescription source, TopicDescription target)
-            throws IOException, InterruptedException {
-        String there = "copy " + to.id() + " " + target.topicId() + " " + source.topicId();
-        if (request.choice().isEmpty()
-                && !request.isForced()
-                && !new PositionTopic(readers, there, PositionTopic.isReadable(readers))
-                        .read()
-                        .isEmpty()) {
-            throw new IOException(
-                    source.name() + " is a copy of " + target.name() + ", which would get its own records again."
-                            + " Choose the new ones with --from or --offset, or add --force");
-        }
-    }
-
-    /** Before the records behind a gap are written. */
-    private void onGap(Place gap) throws IOException {
+    /** Before the records behind a gap are written. A tombstone there matters only if earlier records were copied. */
+    private void onGap(Place gap, CopyChecks checks) throws IOException {
         hasPassedGap = true;
-        if (Clock.SYSTEM.wallMs() > tombstonesLastUntilMs) {
-            String doubt =
-                    "compaction has removed records of " + gap.partition().topicPartition() + " from offset "
-                            + gap.offset()
-                            + " on, and the earlier run was more than delete.retention.ms ago. If they were tombstones, "
-                            + request.target() + " keeps deleted keys";
-            if (!request.isForced()) {
-                throw new IOException(doubt + ". Copy into a new topic, or add --force");
-            }
-            shortfalls.add("The target may differ: " + doubt + ".");
-            tombstonesLastUntilMs = Long.MAX_VALUE;
+        long nowMs = Clock.SYSTEM.wallMs();
+        boolean isSinceEarlierRun = nowMs > earlierRunLastsUntilMs;
+        if (!hasDoubtedGap && (isSinceEarlierRun || nowMs - deleteRetentionMs > firstStepMs)) {
+            hasDoubtedGap = true;
+            checks.onLateGap(gap, isSinceEarlierRun);
         }
+    }
+
+    /** The keys of its positions begin with this. */
+    static String jobOf(ClusterAccess ofSource, TopicDescription source, TopicDescription target) {
+        return "copy " + ofSource.id() + " " + source.topicId() + " " + target.topicId();
     }
 
     private PositionTopic positionsOf(
             Leaders leaders, TopicDescription source, TopicDescription target, boolean isAllowed) {
-        return new PositionTopic(
-                leaders,
-                "copy " + from.id() + " " + source.topicId() + " " + target.topicId() + request.choice(),
-                isAllowed);
+        return new PositionTopic(leaders, jobOf(from, source, target) + request.choice(), isAllowed);
     }
 
     private CopyPlan plan(TopicDescription source, @Nullable CopyPosition stored)
@@ -229,7 +210,12 @@ public final class TopicCopy {
 
     /** Returns the position that it has stored last. */
     private CopyPosition copy(
-            CopyPlan plan, CopySteps steps, StepWriter writer, PositionTopic positions, List<TopicIdPartition> targets)
+            CopyPlan plan,
+            CopySteps steps,
+            StepWriter writer,
+            PositionTopic positions,
+            List<TopicIdPartition> targets,
+            CopyChecks checks)
             throws IOException, InterruptedException {
         CopyPosition earlier = plan.earlier();
         Intent interrupted = earlier == null ? null : earlier.intent();
@@ -249,8 +235,9 @@ public final class TopicCopy {
                 read.deleted().forEach(console::note);
                 Place gap = read.gap();
                 if (gap != null) {
-                    onGap(gap);
+                    onGap(gap, checks);
                 }
+                firstStepMs = Math.min(firstStepMs, Clock.SYSTEM.wallMs());
                 List<Long> before = next;
                 writer.write(
                         read.step(),
@@ -266,9 +253,12 @@ public final class TopicCopy {
                                                 deleted,
                                                 -1,
                                                 LogMarks.at(read.ends(), plan.bounds()),
-                                                to.ends(targets),
+                                                checks.targetEnds(targets),
                                                 readAtMs)
                                         .asEntry()));
+                if (interrupted == null) {
+                    checks.onWritten(read.step());
+                }
                 interrupted = null;
                 next = read.ends();
                 records += read.step().records();
@@ -277,7 +267,7 @@ public final class TopicCopy {
                 console.progress(records + " records (" + Phrases.size(bytes) + ") copied, up to "
                         + plan.offsetsFrom(next) + " to go");
             }
-            LogMarks ends = to.ends(targets);
+            LogMarks ends = checks.targetEnds(targets);
             long targetEnd = ends.offsets().stream().mapToLong(Long::longValue).sum();
             CopyPosition reached = new CopyPosition(
                     plan.times(),
