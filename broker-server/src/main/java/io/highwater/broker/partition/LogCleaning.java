@@ -228,10 +228,11 @@ public final class LogCleaning implements CleanableLog {
         check(read, CleaningPace.FREE);
     }
 
+    /** Only where an earlier pass has removed what they make void: a copy that begins during this pass relies on that. */
     @Override
     public long removableBelow() {
         long nowMs = clock.monotonicMs();
-        return lock.ask(role -> role.asLeader().removableBelow(nowMs));
+        return Math.min(log.firstDirtyOffset(), lock.ask(role -> role.asLeader().removableBelow(nowMs)));
     }
 
     @Override

@@ -231,8 +231,7 @@ public final class Cleaner {
         boolean isReplaced = false;
         try {
             target.begin(group.get(0).baseOffset(), groupBytes);
-            // Only where an earlier pass has removed what they make void: a copy that begins now relies on that.
-            retention.removeOnlyBelow(Math.min(compaction.firstDirtyOffset(), log.removableBelow()));
+            retention.removeOnlyBelow(log.removableBelow());
             for (SegmentLease source : group) {
                 transactions.addAborted(compaction.abortedTransactions(source.baseOffset(), endOf(source)));
                 retention.keepOldTombstones(source.modifiedMs() > oldTombstonesGoBeforeMs);
