@@ -28,10 +28,6 @@ public final class Commands {
     private static final int NO_HEAP = 4;
     private static final int MAX_CAUSES = 20;
 
-    private static final String NO_HEAP_LINE =
-            Container.ERROR + "the heap of " + (Runtime.getRuntime().maxMemory() >> 20)
-                    + " MiB is full, so the command has not finished: raise HIGHWATER_HEAP";
-
     /** With this property, the launcher learns whether a line is right before it spends time on it. */
     private static final String ONLY_CHECK = "highwater.only.check";
 
@@ -114,7 +110,8 @@ public final class Commands {
             return WRONG_USAGE;
         } catch (Exception | OutOfMemoryError e) {
             if (lacksHeap(e)) {
-                err.println(NO_HEAP_LINE);
+                err.println(
+                        Container.ERROR + "the heap is full, so the command has not finished: raise HIGHWATER_HEAP");
                 return NO_HEAP;
             } else if (e instanceof StartRefusedException) {
                 err.println(Container.ERROR + e.getMessage());

@@ -51,14 +51,12 @@ final class CompactedCluster implements AutoCloseable {
     private int refusedCopies;
 
     private final class Replica implements FollowerListener {
-        final int id;
         final PartitionRoom room;
         final Partition partition;
         final int generation;
         volatile boolean mustCopyAnew;
 
         Replica(int id, int generation) {
-            this.id = id;
             this.generation = generation;
             room = new PartitionRoom(directory.resolve(id + "-" + generation));
             room.node = id;

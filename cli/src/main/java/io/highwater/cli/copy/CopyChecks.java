@@ -46,7 +46,7 @@ final class CopyChecks {
     void refuseWayBack(TopicDescription source, TopicDescription target, long lastRunMs)
             throws IOException, InterruptedException {
         boolean choosesStart = request.offset() != null || request.times().fromMs() != Long.MIN_VALUE;
-        String there = TopicCopy.jobOf(writers.cluster, target, source);
+        String there = TopicCopy.jobOf(writers.cluster, /* source= */ target, /* target= */ source);
         if (!choosesStart && !request.isForced() && PositionTopic.lastWriteMs(readers, there) > lastRunMs) {
             throw new IOException(
                     source.name() + " has a copy of " + target.name() + ", which would get its own records again."
@@ -152,7 +152,7 @@ final class CopyChecks {
                 next = chunk.next();
             }
         }
-        return stored;
+        return Map.copyOf(stored);
     }
 
     private boolean isWrittenTo(TopicIdPartition target) {

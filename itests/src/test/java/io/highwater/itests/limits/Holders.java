@@ -89,7 +89,7 @@ final class Holders implements AutoCloseable {
     }
 
     private static void send(Socket socket, ByteBuffer request, int bytes) throws IOException {
-        socket.getOutputStream().write(request.array(), request.position(), bytes);
+        socket.getOutputStream().write(request.array(), request.arrayOffset() + request.position(), bytes);
         request.position(request.position() + bytes);
     }
 

@@ -36,6 +36,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
@@ -175,12 +176,11 @@ final class ClusterReader {
                             .forEach(each -> ready.add(nameOf(each)));
                 }
             });
-            Map<Boolean, List<PartitionFacts>> byReadiness = partitions.stream()
-                    .collect(Collectors.partitioningBy(
-                            each -> each.leader() == PartitionView.NO_LEADER || ready.contains(nameOf(each))));
+            Predicate<PartitionFacts> isReady =
+                    each -> each.leader() == PartitionView.NO_LEADER || ready.contains(nameOf(each));
             if (question == LeaderChangeField.MAX_QUESTIONS
-                    || byReadiness.get(false).stream().noneMatch(each -> responses.containsKey(each.leader()))) {
-                return byReadiness.get(true);
+                    || partitions.stream().allMatch(isReady.or(each -> !responses.containsKey(each.leader())))) {
+                return partitions.stream().filter(isReady).toList();
             }
         }
     }

@@ -144,12 +144,14 @@ final class LeaderReturns {
             questions.remove(brokerId);
             ClusterImage image = controlPlane.image();
             Set<TopicPartition> ready = Set.copyOf((answer == null ? open.field : answer).partitions());
-            Map<Boolean, List<TopicPartition>> byReadiness = open.field.partitions().stream()
+            List<TopicPartition> led = open.field.partitions().stream()
                     .filter(name -> isLedBy(brokerId, name, image))
-                    .collect(Collectors.partitioningBy(ready::contains));
-            elect(byReadiness.get(true));
-            if (!byReadiness.get(false).isEmpty() && open.number < LeaderChangeField.MAX_QUESTIONS) {
-                questions.put(brokerId, Question.about(byReadiness.get(false), open.number + 1));
+                    .toList();
+            elect(led.stream().filter(ready::contains).toList());
+            List<TopicPartition> left =
+                    led.stream().filter(name -> !ready.contains(name)).toList();
+            if (!left.isEmpty() && open.number < LeaderChangeField.MAX_QUESTIONS) {
+                questions.put(brokerId, Question.about(left, open.number + 1));
             }
         }
     }

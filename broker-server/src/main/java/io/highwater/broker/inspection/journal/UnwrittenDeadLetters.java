@@ -47,7 +47,7 @@ public final class UnwrittenDeadLetters {
         this.monotonicMs = monotonicMs;
     }
 
-    /** @param failure null if the letters wait no longer */
+    /** A write has ended. The failure is null if the letters wait no longer. */
     public synchronized void onAttempt(String group, String topic, String deadLetterTopic, @Nullable String failure) {
         Key key = new Key(Phrases.cut(group), topic);
         waits.remove(key);
