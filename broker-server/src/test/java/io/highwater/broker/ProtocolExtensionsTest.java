@@ -14,6 +14,7 @@ import io.highwater.broker.inspection.BrokerCondition;
 import io.highwater.broker.inspection.DirectoryDevice;
 import io.highwater.broker.inspection.HealthAnswer;
 import io.highwater.broker.inspection.LeaderChangeField;
+import io.highwater.broker.inspection.MoveFields;
 import io.highwater.broker.inspection.NewReplicasField;
 import io.highwater.broker.inspection.RemovalMarkField;
 import io.highwater.broker.peer.HealthFields;
@@ -24,6 +25,7 @@ import io.highwater.coordination.txn.Orphan;
 import io.highwater.replication.RemovalMark;
 import io.highwater.replication.health.HealthReport;
 import io.highwater.replication.health.Reports;
+import io.highwater.storage.log.MoveState;
 import io.highwater.wire.frame.DamageEndField;
 import java.io.IOException;
 import java.lang.reflect.Field;
@@ -43,6 +45,7 @@ import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDi
 import org.apache.kafka.common.message.DescribeTransactionsResponseData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
+import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.WriteTxnMarkersRequestData.WritableTxnMarker;
 import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.apache.kafka.common.requests.TransactionResult;
@@ -83,6 +86,21 @@ class ProtocolExtensionsTest {
 
         assertThat(MarkerTimeField.read(marker)).isEqualTo(263);
         assertThat(marker.unknownTaggedFields()).containsExactly(MarkerTimeField.write(263));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"NONE, 00", "FOLLOW, 01", "CUTOVER, 02"})
+    void placedBatchesKeepTheirBytesAndNames(MoveState state, String bytes) {
+        var topic = new ProduceRequestData.TopicProduceData();
+        assertThat(MoveFields.placingOf(topic)).isNull();
+
+        MoveFields.addPlacing(topic, state);
+
+        assertThat(topic.unknownTaggedFields()).containsExactly(field(10_011, bytes));
+        assertThat(MoveFields.placingOf(topic)).isEqualTo(state);
+        assertThat(MoveFields.question().unknownTaggedFields()).containsExactly(field(10_011, ""));
+        assertThat(List.of(MoveState.SETTING, MoveFields.FOLLOWING_CLIENT_ID))
+                .containsExactly("highwater.move", "highwater-follow");
     }
 
     @Test

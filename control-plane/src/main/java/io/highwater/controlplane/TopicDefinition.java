@@ -1,15 +1,28 @@
 package io.highwater.controlplane;
 
+import io.highwater.storage.log.MoveState;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.server.config.ServerTopicConfigSynonyms;
 import org.apache.kafka.storage.internals.log.LogConfig;
 
-/** Kafka's definition of topic settings. Controller, broker and log all use it, so they cannot disagree. */
+/** Kafka's definition of topic settings, and the one of a move. Controller, broker and log all use it, so they cannot disagree. */
 public final class TopicDefinition {
     /** Name, type, default and allowed values of each setting. Must not be changed. */
-    public static final ConfigDef SETTINGS = LogConfig.configDefCopy();
+    public static final ConfigDef SETTINGS = LogConfig.configDefCopy()
+            .defineInternal(
+                    MoveState.SETTING,
+                    ConfigDef.Type.STRING,
+                    null,
+                    ConfigDef.ValidString.in(null, MoveState.FOLLOW.text(), MoveState.CUTOVER.text()),
+                    ConfigDef.Importance.LOW,
+                    "Locks the target of a move.");
+
+    /** A reassignment, a restore or a move owns these for a while. No file, backup or copy gives them to another topic. */
+    public static final Set<String> TEMPORARY = Set.of(
+            "leader.replication.throttled.replicas", "follower.replication.throttled.replicas", MoveState.SETTING);
 
     private TopicDefinition() {}
 

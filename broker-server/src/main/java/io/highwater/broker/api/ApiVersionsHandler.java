@@ -1,5 +1,6 @@
 package io.highwater.broker.api;
 
+import io.highwater.broker.inspection.MoveFields;
 import io.highwater.wire.api.ApiSupport;
 import io.highwater.wire.api.VersionRange;
 import io.vertx.core.Future;
@@ -46,7 +47,11 @@ final class ApiVersionsHandler implements ApiHandler<ApiVersionsRequestData> {
 
     @Override
     public Future<@Nullable ApiMessage> handle(ApiRequest request, ApiVersionsRequestData body) {
-        return Future.succeededFuture(answer(request.version(), body));
+        ApiVersionsResponseData answer = answer(request.version(), body);
+        if (answer.errorCode() == Errors.NONE.code() && MoveFields.hasSupport(body)) {
+            MoveFields.addSupport(answer);
+        }
+        return Future.succeededFuture(answer);
     }
 
     private ApiVersionsResponseData answer(short version, ApiVersionsRequestData body) {

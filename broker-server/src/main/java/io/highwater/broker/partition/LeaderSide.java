@@ -8,6 +8,7 @@ import io.highwater.replication.Sparing;
 import io.highwater.replication.WriteWaits;
 import io.highwater.storage.log.AppendOrigin;
 import io.highwater.storage.log.AppendResult;
+import io.highwater.storage.log.MoveState;
 import io.highwater.storage.log.PartitionLog;
 import io.highwater.storage.log.SharedLog;
 import io.highwater.storage.log.ValidatedRecords;
@@ -132,6 +133,15 @@ public final class LeaderSide {
     public Future<AppendOutcome> produce(
             MemoryRecords records, long guard, short acks, int timeoutMs, ValidationBudget budget) {
         return write(records, AppendOrigin.client(guard), acks, ANY_EPOCH, timeoutMs, budget);
+    }
+
+    /**
+     * As {@link #produce} with acks=all, for batches that bring their offsets. OFFSET_OUT_OF_RANGE unless they begin at
+     * the log end.
+     */
+    public Future<AppendOutcome> place(
+            MemoryRecords records, MoveState expected, int timeoutMs, ValidationBudget budget) {
+        return write(records, AppendOrigin.placing(expected), ACKS_ALL, ANY_EPOCH, timeoutMs, budget);
     }
 
     /**
@@ -270,7 +280,7 @@ public final class LeaderSide {
             return Changed.only(failure == null ? new Attempt.Refused(outcome) : new Attempt.Failed(outcome, failure));
         }
         Completions left = role.asLeader().onAppended(result.mustFlush(), nowMs);
-        long newRecords = result.duplicate() ? 0 : result.lastOffset() - result.firstOffset() + 1;
+        long newRecords = result.duplicate() ? 0 : write.records.recordCount();
         Future<AppendOutcome> answer = whenAcknowledged(write, outcome, role, nowMs);
         return new Changed<>(new Attempt.Written(answer, newRecords, result.mustFlush()), left);
     }

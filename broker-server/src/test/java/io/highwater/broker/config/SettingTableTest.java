@@ -16,6 +16,7 @@ class SettingTableTest {
         Map<String, ConfigDef.ConfigKey> kafkas = LogConfig.configDefCopy().configKeys();
         assertThat(SettingTable.TOPIC.all())
                 .extracting(Setting::name)
+                .filteredOn(name -> !name.equals("highwater.move"))
                 .containsExactlyInAnyOrderElementsOf(kafkas.keySet());
         kafkas.forEach((name, kafka) -> {
             Setting ours = SettingTable.TOPIC.get(name);

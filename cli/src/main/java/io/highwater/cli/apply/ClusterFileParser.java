@@ -3,6 +3,7 @@ package io.highwater.cli.apply;
 import io.highwater.cli.apply.ClusterFile.Setting;
 import io.highwater.cli.apply.YamlNodes.Field;
 import io.highwater.cli.client.InternalTopics;
+import io.highwater.controlplane.TopicDefinition;
 import io.highwater.text.Phrases;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -99,8 +100,9 @@ final class ClusterFileParser {
         SortedMap<String, Setting> settings = new TreeMap<>();
         for (Field setting : yaml.mapping(all).values()) {
             String value = yaml.oneOrMore(setting).stream().map(yaml::text).collect(Collectors.joining(","));
-            if (SystemSettings.THROTTLED_REPLICAS.contains(setting.key())) {
-                mistakes.add(setting.line(), setting.key() + " belongs to a reassignment, and not into this file");
+            if (TopicDefinition.TEMPORARY.contains(setting.key())) {
+                mistakes.add(
+                        setting.line(), setting.key() + " belongs to a reassignment or a move, and not into this file");
             }
             settings.put(setting.key(), new Setting(value, setting.line()));
         }

@@ -5,20 +5,17 @@ import io.highwater.broker.backup.store.Suspension;
 import io.highwater.broker.backup.store.TopicRestoreMark;
 import io.highwater.broker.backup.store.UnfinishedTopics;
 import io.highwater.cli.backup.restore.RestorePlan;
+import io.highwater.controlplane.TopicDefinition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.apache.kafka.common.config.TopicConfig;
 import org.jspecify.annotations.Nullable;
 
-/** The settings of topics that a reassignment or a restore owns for a while. Pure. */
+/** The settings of topics that a reassignment, a move or a restore owns for a while. Pure. */
 final class SystemSettings {
-    static final Set<String> THROTTLED_REPLICAS =
-            Set.of("leader.replication.throttled.replicas", "follower.replication.throttled.replicas");
-
     private static final String TIERED = TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG;
 
     private SystemSettings() {}
@@ -44,7 +41,7 @@ final class SystemSettings {
             }
             giveBack(settings, pending, saved.settings());
         }
-        settings.keySet().removeAll(THROTTLED_REPLICAS);
+        settings.keySet().removeAll(TopicDefinition.TEMPORARY);
         return settings;
     }
 

@@ -1,7 +1,9 @@
 package io.highwater.controlplane.controller;
 
 import io.highwater.controlplane.TieredIndex;
+import io.highwater.controlplane.TopicDefinition;
 import io.highwater.controlplane.quorum.StaticConfig;
+import io.highwater.storage.log.MoveState;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -71,7 +73,14 @@ final class ConfigValidation implements ConfigurationValidator {
         // Brokers trim the values. Untrimmed, "true " would let a tiered topic be switched off without consent.
         Map<String, String> trimmed = new HashMap<>(existing);
         trimmed.replaceAll((setting, value) -> value.trim());
-        LogConfig.validate(trimmed, wished, topicDefaults, remoteStorageEnabled);
+        Map<String, String> ofKafka = new HashMap<>(wished);
+        String move = ofKafka.remove(MoveState.SETTING);
+        if (move != null && (Topic.isInternal(name) || name.equals(TieredIndex.TOPIC))) {
+            throw new InvalidConfigurationException(name + " is internal, and cannot be the target of a move");
+        } else if (move != null) {
+            var unused = TopicDefinition.SETTINGS.parse(Map.of(MoveState.SETTING, move));
+        }
+        LogConfig.validate(trimmed, ofKafka, topicDefaults, remoteStorageEnabled);
         TieredIndex.whyUnsafe(name, existing, wished).ifPresent(why -> {
             throw new InvalidConfigurationException(why);
         });

@@ -1,10 +1,10 @@
 package io.highwater.controlplane.image;
 
+import io.highwater.controlplane.TopicDefinition;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.metadata.SupportedConfigChecker;
-import org.apache.kafka.storage.internals.log.LogConfig;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  */
 final class SupportedSettings implements SupportedConfigChecker {
     private static final Logger LOG = LoggerFactory.getLogger(SupportedSettings.class);
-    private static final Set<String> OF_TOPICS = Set.copyOf(LogConfig.configNames());
+    private static final Set<String> OF_TOPICS = TopicDefinition.SETTINGS.names();
 
     /** At most the names that other versions of Kafka accept: a controller writes no other one. */
     private final Set<String> logged = ConcurrentHashMap.newKeySet();

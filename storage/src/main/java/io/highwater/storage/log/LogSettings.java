@@ -86,6 +86,7 @@ public record LogSettings(
      * @param timestampBeforeMaxMs how far in the past a record may be
      * @param timestampAfterMaxMs how far in the future a record may be
      * @param deadLetterGroups whether share groups may use this topic as a dead letter queue
+     * @param move which clients may write
      */
     public record Messages(
             int maxBytes,
@@ -94,7 +95,8 @@ public record LogSettings(
             TimestampType timestampType,
             long timestampBeforeMaxMs,
             long timestampAfterMaxMs,
-            boolean deadLetterGroups) {}
+            boolean deadLetterGroups,
+            MoveState move) {}
 
     /**
      * When records are flushed, in addition to the flushes at a roll and at a shutdown.
@@ -169,7 +171,7 @@ public record LogSettings(
                         p.number(TopicConfig.MIN_COMPACTION_LAG_MS_CONFIG),
                         p.number(TopicConfig.MAX_COMPACTION_LAG_MS_CONFIG),
                         p.ratio(TopicConfig.MIN_CLEANABLE_DIRTY_RATIO_CONFIG)),
-                messages(p),
+                messages(p, MoveState.of(topicConfig.get(MoveState.SETTING))),
                 new Flush(
                         p.number(TopicConfig.FLUSH_MESSAGES_INTERVAL_CONFIG),
                         p.number(TopicConfig.FLUSH_MS_CONFIG),
@@ -219,7 +221,7 @@ public record LogSettings(
                 p.flag(TopicConfig.PREALLOCATE_CONFIG));
     }
 
-    private static Messages messages(ParsedValues p) {
+    private static Messages messages(ParsedValues p, MoveState move) {
         return new Messages(
                 p.integer(TopicConfig.MAX_MESSAGE_BYTES_CONFIG),
                 p.integer(TopicConfig.MAX_DECOMPRESSED_MESSAGE_BYTES_CONFIG),
@@ -227,7 +229,8 @@ public record LogSettings(
                 TimestampType.forName(p.text(TopicConfig.MESSAGE_TIMESTAMP_TYPE_CONFIG)),
                 p.number(TopicConfig.MESSAGE_TIMESTAMP_BEFORE_MAX_MS_CONFIG),
                 p.number(TopicConfig.MESSAGE_TIMESTAMP_AFTER_MAX_MS_CONFIG),
-                p.flag(TopicConfig.ERRORS_DEADLETTERQUEUE_GROUP_ENABLE_CONFIG));
+                p.flag(TopicConfig.ERRORS_DEADLETTERQUEUE_GROUP_ENABLE_CONFIG),
+                move);
     }
 
     private static @Nullable Compression compression(ParsedValues p) {

@@ -5,6 +5,9 @@ import io.highwater.storage.epoch.LeaderEpoch;
 import io.highwater.storage.producer.ProducerStates;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,7 +66,36 @@ public final class PartitionLog extends SharedLog implements AutoCloseable {
      * @param nowMs wall clock
      */
     public AppendResult append(ValidatedRecords records, AppendOrigin origin, int leaderEpoch, long nowMs) {
-        return writer.append(records, origin, leaderEpoch, nowMs);
+        MoveState move = state.settings.messages().move();
+        if (origin.isClient() && move != Objects.requireNonNullElse(origin.placing(), MoveState.NONE)) {
+            return AppendResult.refused(Errors.POLICY_VIOLATION, move.refusal());
+        }
+        if (move != MoveState.NONE
+                && !origin.isClient()
+                && records.batch().header().isControlBatch()
+                && state.producers.firstUnstableOffset() == ProducerStates.ALL_STABLE) {
+            // The marker of a transaction whose records were refused. It would take an offset of the move's source.
+            return AppendResult.duplicate(-1, -1, -1, false);
+        }
+        FetchedRecords placed = records.placed();
+        return placed == null ? writer.append(records, origin, leaderEpoch, nowMs) : place(placed, leaderEpoch, nowMs);
+    }
+
+    /** As a follower, except that the batches must begin exactly at the log end, and get this leader's epoch. */
+    private AppendResult place(FetchedRecords batches, int leaderEpoch, long nowMs) {
+        if (batches.firstOffset() != state.logEndOffset) {
+            return AppendResult.refused(
+                    Errors.OFFSET_OUT_OF_RANGE,
+                    "the batches begin at offset " + batches.firstOffset() + ", and the log ends at "
+                            + state.logEndOffset);
+        }
+        if (batches.sizeBytes() > state.settings.segment().bytes()) {
+            return AppendResult.refused(Errors.RECORD_LIST_TOO_LARGE, "the batches are larger than a segment may be");
+        }
+        MemoryRecords.readableRecords(batches.bytes())
+                .batches()
+                .forEach(batch -> batch.setPartitionLeaderEpoch(leaderEpoch));
+        return appendAsFollower(batches, nowMs);
     }
 
     /**

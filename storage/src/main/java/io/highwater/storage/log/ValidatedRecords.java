@@ -1,23 +1,32 @@
 package io.highwater.storage.log;
 
 import java.util.List;
+import java.util.Objects;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.RecordBatch;
 import org.jspecify.annotations.Nullable;
 
 /** The result of {@code BatchValidator}: a batch ready for the log, or the reason why it was refused. */
 public final class ValidatedRecords {
     /** The checks would take too long for the calling thread and have to be done by another one. */
     public static final ValidatedRecords POSTPONED =
-            new ValidatedRecords(null, Errors.NONE, "the checks were postponed", List.of());
+            new ValidatedRecords(null, null, Errors.NONE, "the checks were postponed", List.of());
 
     private final @Nullable PreparedBatch batch;
+    private final @Nullable FetchedRecords placed;
     private final Errors error;
     private final @Nullable String message;
     private final List<BadRecord> badRecords;
 
     private ValidatedRecords(
-            @Nullable PreparedBatch batch, Errors error, @Nullable String message, List<BadRecord> badRecords) {
+            @Nullable PreparedBatch batch,
+            @Nullable FetchedRecords placed,
+            Errors error,
+            @Nullable String message,
+            List<BadRecord> badRecords) {
         this.batch = batch;
+        this.placed = placed;
         this.error = error;
         this.message = message;
         this.badRecords = badRecords;
@@ -32,19 +41,42 @@ public final class ValidatedRecords {
     public record BadRecord(int index, String message) {}
 
     public static ValidatedRecords accepted(PreparedBatch batch) {
-        return new ValidatedRecords(batch, Errors.NONE, null, List.of());
+        return new ValidatedRecords(batch, null, Errors.NONE, null, List.of());
+    }
+
+    /** Batches that bring their offsets, each directly behind the one before. */
+    public static ValidatedRecords placed(FetchedRecords batches) {
+        return new ValidatedRecords(null, batches, Errors.NONE, null, List.of());
     }
 
     public static ValidatedRecords refused(Errors error, String message) {
-        return new ValidatedRecords(null, error, message, List.of());
+        return new ValidatedRecords(null, null, error, message, List.of());
     }
 
     public static ValidatedRecords refused(Errors error, String message, List<BadRecord> badRecords) {
-        return new ValidatedRecords(null, error, message, List.copyOf(badRecords));
+        return new ValidatedRecords(null, null, error, message, List.copyOf(badRecords));
     }
 
     public boolean isRefused() {
-        return batch == null && !isPostponed();
+        return error != Errors.NONE;
+    }
+
+    /** Of those that are accepted. */
+    public long recordCount() {
+        if (placed == null) {
+            return batch().recordCount();
+        }
+        long count = 0;
+        for (RecordBatch each : MemoryRecords.readableRecords(placed.bytes()).batches()) {
+            count += Objects.requireNonNull(each.countOrNull());
+        }
+        return count;
+    }
+
+    /** Null unless the batches bring their offsets. Then there is no {@link #batch}. */
+    @Nullable
+    FetchedRecords placed() {
+        return placed;
     }
 
     /** Whether another thread has to validate the batch, see {@code ValidationBudget.postponedBeyond}. */

@@ -37,8 +37,12 @@ public final class WritePreparation {
 
     /** Owner. Whether {@link PartitionLog#append} needs no new file or index page. Hot. */
     public boolean isReadyFor(ValidatedRecords records, long nowMs) {
-        PlannedWrite write = PlannedWrite.of(records.batch(), state.logEndOffset, nowMs);
-        boolean isRefused = write.sizeBytes() > state.settings.segment().bytes();
+        FetchedRecords placed = records.placed();
+        PlannedWrite write = placed == null
+                ? PlannedWrite.of(records.batch(), state.logEndOffset, nowMs)
+                : PlannedWrite.of(placed, nowMs);
+        boolean isRefused =
+                write.sizeBytes() > state.settings.segment().bytes() || write.firstOffset() != state.logEndOffset;
         return isRefused || isReadyFor(write);
     }
 

@@ -3,9 +3,11 @@ package io.highwater.storage.validation;
 import io.highwater.storage.codec.CodecUnavailableException;
 import io.highwater.storage.codec.Codecs;
 import io.highwater.storage.log.AppendOrigin;
+import io.highwater.storage.log.FetchedRecords;
 import io.highwater.storage.log.LogSettings;
 import io.highwater.storage.log.PreparedBatch;
 import io.highwater.storage.log.ValidatedRecords;
+import io.highwater.storage.segment.BatchHeader;
 import io.highwater.storage.segment.BatchIterator;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -33,6 +35,9 @@ public final class BatchValidator {
     /** At most this many bad records are listed; more are only counted. */
     public static final int BAD_RECORDS_MAX = 1000;
 
+    /** Batches that bring their offsets have a producer id from here on. Clusters count theirs up from 0. */
+    public static final long FIRST_PLACING_PRODUCER_ID = 1L << 61;
+
     private static final byte MAGIC = RecordBatch.MAGIC_VALUE_V2;
 
     private final RecordDecompressor source;
@@ -49,7 +54,7 @@ public final class BatchValidator {
     /**
      * Checks the records of one partition's append, as far as the budget allows.
      *
-     * @param records exactly one complete batch; an incomplete one behind it is ignored
+     * @param records exactly one complete batch, or several that bring their offsets; an incomplete one behind is ignored
      * @param settings of the topic
      * @param origin only a coordinator may write control batches
      * @param nowMs the broker's time: CreateTime is compared with it, LogAppendTime is set to it
@@ -60,6 +65,9 @@ public final class BatchValidator {
             Iterator<MutableRecordBatch> batches = new BatchIterator(records);
             if (!batches.hasNext()) {
                 return refused("the records hold no complete batch");
+            }
+            if (origin.placing() != null) {
+                return checkPlaced(records.buffer().slice(), batches, settings, origin, budget);
             }
             MutableRecordBatch batch = batches.next();
             ValidatedRecords refusal = checkBytes(batch, settings, origin);
@@ -82,7 +90,7 @@ public final class BatchValidator {
         if (batch.magic() != MAGIC) {
             return refused("the batch has magic " + batch.magic() + ", not " + MAGIC);
         }
-        if (origin.isClient() && batch.baseOffset() != 0) {
+        if (origin.isClient() && origin.placing() == null && batch.baseOffset() != 0) {
             return refused("the base offset of a produced batch is 0, not " + batch.baseOffset());
         }
         // A marker is small, and must be written whatever a topic's limit has become: its transaction cannot end
@@ -120,8 +128,76 @@ public final class BatchValidator {
         return null;
     }
 
+    /** They stay as they are, with their codecs, their timestamps and the gaps within them. */
+    private ValidatedRecords checkPlaced(
+            ByteBuffer bytes,
+            Iterator<MutableRecordBatch> batches,
+            LogSettings settings,
+            AppendOrigin origin,
+            ValidationBudget budget) {
+        long first = BatchHeader.baseOffset(bytes, 0);
+        long next = first;
+        long maxTimestampMs = RecordBatch.NO_TIMESTAMP;
+        int position = 0;
+        while (batches.hasNext()) {
+            MutableRecordBatch batch = batches.next();
+            ValidatedRecords refusal = checkBytes(batch, settings, origin);
+            if (refusal == null) {
+                refusal = checkPlacedHeader(batch, first, next);
+            }
+            if (refusal != null) {
+                return refusal;
+            }
+            RecordChecks checks = RecordChecks.ofPlaced(batch, settings);
+            refusal = readRecords(bytes.slice(position, batch.sizeInBytes()), batch, checks, budget);
+            if (refusal != null) {
+                return refusal;
+            }
+            batch.setMaxTimestamp(batch.timestampType(), checks.maxTimestamp);
+            maxTimestampMs = Math.max(maxTimestampMs, checks.maxTimestamp);
+            next = batch.nextOffset();
+            position += batch.sizeInBytes();
+        }
+        return ValidatedRecords.placed(
+                new FetchedRecords(bytes.slice(0, position), first, next - 1, maxTimestampMs, false, null));
+    }
+
+    private static @Nullable ValidatedRecords checkPlacedHeader(MutableRecordBatch batch, long first, long next) {
+        int count = batch.countOrNull();
+        if (batch.baseOffset() != next || next < 0 || batch.nextOffset() <= next) {
+            return refused(
+                    "the offsets " + batch.baseOffset() + " to " + batch.lastOffset() + " do not go on at " + next);
+        }
+        if (batch.nextOffset() - first > Integer.MAX_VALUE) {
+            return refused("the batches have more offsets than a segment may have");
+        }
+        if (count < 0) {
+            return refused("the batch declares " + count + " records");
+        }
+        // No sequence is checked, so the batch must not change what the log knows of any real producer.
+        boolean isOfCopy = batch.producerId() >= FIRST_PLACING_PRODUCER_ID
+                && batch.producerEpoch() == 0
+                && batch.baseSequence() >= 0;
+        return isOfCopy
+                        && !batch.isControlBatch()
+                        && !batch.isTransactional()
+                        && batch.deleteHorizonMs().isEmpty()
+                ? null
+                : refused(
+                        "a batch that brings its offsets may have nothing of its source's producer, transaction or compaction");
+    }
+
     private ValidatedRecords checkRecords(
             ByteBuffer buffer, MutableRecordBatch batch, LogSettings settings, long nowMs, ValidationBudget budget) {
+        RecordChecks checks = RecordChecks.of(batch, settings, nowMs);
+        ValidatedRecords refusal = readRecords(buffer, batch, checks, budget);
+        return refusal != null
+                ? refusal
+                : prepare(buffer, batch, batch.compressionType(), settings, checks, nowMs, budget);
+    }
+
+    private @Nullable ValidatedRecords readRecords(
+            ByteBuffer buffer, MutableRecordBatch batch, RecordChecks checks, ValidationBudget budget) {
         CompressionType codec;
         try {
             codec = batch.compressionType();
@@ -130,18 +206,13 @@ public final class BatchValidator {
                     Errors.UNSUPPORTED_COMPRESSION_TYPE, "the batch names a codec that does not exist");
         }
         Codecs.require(codec);
-        RecordChecks checks = new RecordChecks(batch, settings, nowMs);
         try (RecordInput records = source.open(buffer, codec)) {
-            ValidatedRecords refusal = checks.over(records, codec != CompressionType.NONE, budget);
-            if (refusal != null) {
-                return refusal;
-            }
+            return checks.over(records, codec != CompressionType.NONE, budget);
         } catch (InvalidRecordException e) {
             return refused(String.valueOf(e.getMessage()));
         } catch (IOException | KafkaException e) {
             return refused("the records cannot be decompressed: " + e.getMessage());
         }
-        return prepare(buffer, batch, codec, settings, checks, nowMs, budget);
     }
 
     private ValidatedRecords prepare(

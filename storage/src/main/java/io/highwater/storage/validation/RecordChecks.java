@@ -28,6 +28,7 @@ final class RecordChecks {
     private final MutableRecordBatch batch;
     private final LogSettings settings;
     private final long nowMs;
+    private final boolean isPlaced;
     private final boolean logAppendTimeTopic;
     private final boolean logAppendTimeBatch;
     private final List<BadRecord> badRecords = new ArrayList<>(0);
@@ -48,7 +49,17 @@ final class RecordChecks {
      */
     boolean inSequence = true;
 
-    RecordChecks(MutableRecordBatch batch, LogSettings settings, long nowMs) {
+    static RecordChecks of(MutableRecordBatch batch, LogSettings settings, long nowMs) {
+        return new RecordChecks(batch, settings, nowMs, false);
+    }
+
+    /** For a batch that brings its offsets. It may have gaps, and whatever older settings of its source have allowed. */
+    static RecordChecks ofPlaced(MutableRecordBatch batch, LogSettings settings) {
+        return new RecordChecks(batch, settings, 0, true);
+    }
+
+    private RecordChecks(MutableRecordBatch batch, LogSettings settings, long nowMs, boolean isPlaced) {
+        this.isPlaced = isPlaced;
         this.batch = batch;
         this.settings = settings;
         this.nowMs = nowMs;
@@ -75,6 +86,7 @@ final class RecordChecks {
                 (long) INFLATION_MAX * Math.max(settings.messages().maxBytes(), INFLATION_BASE_BYTES);
         long baseTimestamp = ((DefaultRecordBatch) batch).baseTimestamp();
         int count = batch.countOrNull();
+        int previousDelta = -1;
         for (int index = 0; index < count; index++) {
             cursor.begin(maxBodyBytes);
             if (compressed && cursor.inflatedBytes() + cursor.bodyBytes > maxInflatedBytes) {
@@ -86,11 +98,17 @@ final class RecordChecks {
             }
             cursor.finish();
             long timestamp = logAppendTimeBatch ? batch.maxTimestamp() : baseTimestamp + cursor.timestampDelta;
-            check(index, cursor.hasKey, timestamp);
             if (timestamp > maxTimestamp) {
                 maxTimestamp = timestamp;
             }
             inSequence &= cursor.offsetDelta == index;
+            if (!isPlaced) {
+                check(index, cursor.hasKey, timestamp);
+            } else if (cursor.offsetDelta <= previousDelta
+                    || cursor.offsetDelta > batch.lastOffset() - batch.baseOffset()) {
+                bad(index, "its offset is out of order, or outside its batch");
+            }
+            previousDelta = cursor.offsetDelta;
         }
         cursor.expectEnd();
         return badCount == 0 ? null : refusal();

@@ -3,8 +3,11 @@ package io.highwater.storage.compaction;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.highwater.storage.log.AppendOrigin;
 import io.highwater.storage.log.LogSettings;
+import io.highwater.storage.log.MoveState;
 import io.highwater.storage.segment.LogSlice;
+import io.highwater.storage.validation.BatchValidator;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -13,7 +16,11 @@ import java.nio.file.StandardOpenOption;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.ControlRecordType;
+import org.apache.kafka.common.record.internal.DefaultRecordBatch;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.RecordBatch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -36,6 +43,42 @@ class CleanerTest {
 
         assertThat(result.endOffset()).isEqualTo(3);
         assertThat(log.contents()).containsExactly("1 b=1", "2 a=2", "3 b=2");
+        log.close();
+    }
+
+    /** A copy that keeps offsets ends so if its source ends with a marker. */
+    @Test
+    void anEmptyBatchAtTheEndStaysAlsoIfItsProducerIsForgotten() throws Exception {
+        TestLog log = new TestLog(directory);
+        log.put("a", "1");
+        ByteBuffer empty = ByteBuffer.allocate(DefaultRecordBatch.RECORD_BATCH_OVERHEAD);
+        DefaultRecordBatch.writeEmptyHeader(
+                empty,
+                RecordBatch.MAGIC_VALUE_V2,
+                BatchValidator.FIRST_PLACING_PRODUCER_ID,
+                (short) 0,
+                1,
+                1,
+                9,
+                -1,
+                TimestampType.CREATE_TIME,
+                -1,
+                false,
+                false);
+        log.append(MemoryRecords.readableRecords(empty.flip()), AppendOrigin.placing(MoveState.NONE), NOW);
+        log.roll();
+        log.log().producers().removeExpired(NOW);
+        log.log().producers().removeExpired(NOW + 30 * DAY_MS);
+        assertThat(log.log().producers().knows(BatchValidator.FIRST_PLACING_PRODUCER_ID))
+                .isFalse();
+
+        log.clean(0, NOW);
+        log.reopenAfterCrash();
+
+        LogSlice slice = log.log().read(1, 1 << 20, 10, true);
+        assertThat(MemoryRecords.readableRecords(slice.view()).firstBatch().nextOffset())
+                .isEqualTo(10);
+        slice.release();
         log.close();
     }
 

@@ -26,7 +26,14 @@ class LogSettingsTest {
                 .isEqualTo(new LogSettings.Compaction(false, 86400000L, 0, Long.MAX_VALUE, 0.5));
         assertThat(settings.messages())
                 .isEqualTo(new LogSettings.Messages(
-                        1048588, 2147483639, null, TimestampType.CREATE_TIME, Long.MAX_VALUE, 3600000L, false));
+                        1048588,
+                        2147483639,
+                        null,
+                        TimestampType.CREATE_TIME,
+                        Long.MAX_VALUE,
+                        3600000L,
+                        false,
+                        MoveState.NONE));
         assertThat(settings.flush()).isEqualTo(new LogSettings.Flush(Long.MAX_VALUE, Long.MAX_VALUE, false));
         assertThat(settings.replication()).isEqualTo(new LogSettings.Replication(1, false, List.of(), List.of()));
         assertThat(settings.tiering()).isEqualTo(new LogSettings.Tiering(false, -2, -2, false, false, -1, 0));
@@ -73,7 +80,8 @@ class LogSettingsTest {
         assertThat(settings.retention()).isEqualTo(new LogSettings.Retention(true, -1, 5, 6));
         assertThat(settings.compaction()).isEqualTo(new LogSettings.Compaction(true, 7, 8, 9, 0.25));
         assertThat(settings.messages())
-                .isEqualTo(new LogSettings.Messages(10, 11, null, TimestampType.LOG_APPEND_TIME, 12, 13, true));
+                .isEqualTo(new LogSettings.Messages(
+                        10, 11, null, TimestampType.LOG_APPEND_TIME, 12, 13, true, MoveState.NONE));
         assertThat(settings.flush()).isEqualTo(new LogSettings.Flush(14, 15, false));
         assertThat(settings.replication())
                 .isEqualTo(new LogSettings.Replication(2, true, List.of("0:1", "1:2"), List.of("*")));

@@ -2,15 +2,18 @@ package io.highwater.broker.api.groups;
 
 import io.highwater.broker.api.ApiHandler;
 import io.highwater.broker.api.ApiRequest;
+import io.highwater.broker.inspection.MoveFields;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.TopicView;
 import io.highwater.controlplane.access.Access;
 import io.highwater.coordination.group.GroupCoordination;
+import io.highwater.storage.log.MoveState;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
@@ -63,6 +66,9 @@ final class OffsetCommitHandler implements ApiHandler<OffsetCommitRequestData> {
         for (OffsetCommitRequestTopic topic : asked) {
             TopicView view = byId ? now.topic(topic.topicId()) : now.topic(topic.name());
             Errors error = check(request, topic.name(), view, byId);
+            if (view != null && error == Errors.NONE && isFenced(request, now, view.name())) {
+                error = Errors.POLICY_VIOLATION;
+            }
             if (view == null || error != Errors.NONE) {
                 refusals.addPartitions(
                         topic.topicId(),
@@ -80,6 +86,14 @@ final class OffsetCommitHandler implements ApiHandler<OffsetCommitRequestData> {
             }
         }
         return known;
+    }
+
+    /** A copy that follows may be late, and must not replace the offsets that the cut-over or a consumer has committed. */
+    static boolean isFenced(ApiRequest request, ClusterImage image, String topic) {
+        return request.clientId().equals(MoveFields.FOLLOWING_CLIENT_ID)
+                && MoveState.of(image.config(new ConfigResource(ConfigResource.Type.TOPIC, topic))
+                                .get(MoveState.SETTING))
+                        != MoveState.FOLLOW;
     }
 
     /** Who may not read a topic does not learn whether its name exists. */

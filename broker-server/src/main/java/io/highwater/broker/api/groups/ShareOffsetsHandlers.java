@@ -44,6 +44,8 @@ final class ShareOffsetsHandlers {
                 refused.add(refused(topic, DENIED));
             } else if (image.get().topic(topic.topicName()) == null) {
                 refused.add(refused(topic, Errors.UNKNOWN_TOPIC_OR_PARTITION));
+            } else if (OffsetCommitHandler.isFenced(request, image.get(), topic.topicName())) {
+                refused.add(refused(topic, Errors.POLICY_VIOLATION));
             } else {
                 allowed.topics().add(topic.duplicate());
             }

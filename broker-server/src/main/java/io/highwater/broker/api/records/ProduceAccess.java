@@ -1,5 +1,6 @@
 package io.highwater.broker.api.records;
 
+import io.highwater.broker.inspection.MoveFields;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.access.Access;
 import io.highwater.controlplane.access.ClientRequest;
@@ -32,7 +33,10 @@ final class ProduceAccess {
         Map<TopicProduceData, Errors> errors = Map.of();
         for (TopicProduceData topic : body.topicData()) {
             String name = image.get().topicName(topic.name(), topic.topicId());
-            if (name == null || !request.authorizer().allows(request, Access.toTopic(AclOperation.WRITE, name), true)) {
+            if (name == null
+                    || !request.authorizer().allows(request, Access.toTopic(AclOperation.WRITE, name), true)
+                    || (MoveFields.placingOf(topic) != null
+                            && !request.allows(Access.toTopic(AclOperation.ALTER, name)))) {
                 errors = errors.isEmpty() ? new IdentityHashMap<>() : errors;
                 errors.put(topic, name == null ? Errors.UNKNOWN_TOPIC_ID : Errors.TOPIC_AUTHORIZATION_FAILED);
             }

@@ -5,6 +5,7 @@ import io.highwater.broker.api.ApiRequest;
 import io.highwater.broker.api.NotLeaderErrors;
 import io.highwater.broker.api.ProducedBatch;
 import io.highwater.broker.api.UnanswerableException;
+import io.highwater.broker.inspection.MoveFields;
 import io.highwater.broker.limits.StateLimit;
 import io.highwater.broker.partition.AppendOutcome;
 import io.highwater.broker.partition.Partition;
@@ -13,6 +14,7 @@ import io.highwater.broker.replicas.Partitions;
 import io.highwater.broker.replicas.UnconfirmedWrites;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.scheduling.FatalErrors;
+import io.highwater.storage.log.MoveState;
 import io.highwater.storage.validation.ValidationBudget;
 import io.vertx.core.Future;
 import java.util.Iterator;
@@ -30,7 +32,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Appends records, at most one batch for each partition.
+ * Appends records, at most one batch for each partition unless they bring their offsets ({@link MoveFields}).
  *
  * <p>Answers when every partition has what {@code acks} asks: 0 is not answered at all (any error closes the
  * connection), 1 when the leader has it, -1 when all in-sync replicas have it or {@code timeoutMs} has passed. v7:
@@ -327,6 +329,10 @@ final class ProduceHandler implements ApiHandler<ProduceRequestData> {
         String noRoom = admission.refusal(partition, records);
         if (noRoom != null) {
             return refused(StateLimit.ERROR, noRoom);
+        }
+        MoveState placing = MoveFields.placingOf(topic);
+        if (placing != null) {
+            return partition.leaderSide().place(records, placing, body.timeoutMs(), work);
         }
         long guard = appends.checked.guard(partition.topicPartition());
         boolean isDoubledByRetry = body.acks() != 0 && !ProducedBatch.hasProducer(records);

@@ -5,6 +5,7 @@ import io.highwater.broker.backup.store.BackupCatalog.Topic;
 import io.highwater.broker.backup.store.LostRange;
 import io.highwater.broker.backup.store.Manifest;
 import io.highwater.broker.backup.store.Suspension;
+import io.highwater.controlplane.TopicDefinition;
 import io.highwater.controlplane.format.RestoredCluster;
 import io.highwater.text.Phrases;
 import java.nio.charset.StandardCharsets;
@@ -27,9 +28,6 @@ import org.jspecify.annotations.Nullable;
 public final class RestorePlan {
     /** The original may have had more elections after the backup, and its clients ignore older epochs. */
     private static final int SKIPPED_LEADER_EPOCHS = 1_000;
-
-    private static final Set<String> NAMING_BROKERS =
-            Set.of("leader.replication.throttled.replicas", "follower.replication.throttled.replicas");
 
     private final List<Integer> brokers;
     private final Map<Integer, Integer> replicaCounts = new HashMap<>();
@@ -106,7 +104,7 @@ public final class RestorePlan {
     /** Those with which a topic comes back. */
     public static Map<String, String> settingsOf(Topic topic) {
         Map<String, String> settings = new HashMap<>(topic.settings());
-        settings.keySet().removeAll(NAMING_BROKERS);
+        settings.keySet().removeAll(TopicDefinition.TEMPORARY);
         settings.remove(TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG);
         suspendedSettings(topic).forEach(name -> settings.put(name, Suspension.valueOf(name)));
         return settings;
