@@ -33,7 +33,7 @@ public final class Commands {
 
     /** In the order of the help. Two more are only for the launchers. */
     private static final String NAMES =
-            "start format doctor verify produce consume copy redrive apply export why drain balance can-stop backup restore"
+            "start format doctor verify produce consume copy cutover redrive apply export why drain balance can-stop backup restore"
                     + " rebuild-index testkit version apis demo lesson cluster";
 
     private Commands() {}
@@ -201,6 +201,7 @@ public final class Commands {
             case "produce" -> ProduceCommand::new;
             case "consume" -> ConsumeCommand::new;
             case "copy" -> CopyCommand::new;
+            case "cutover" -> CutoverCommand::new;
             case "redrive" -> RedriveCommand::new;
             case "apply" -> ApplyCommand::new;
             case "export" -> ExportCommand::new;

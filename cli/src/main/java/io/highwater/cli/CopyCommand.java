@@ -1,23 +1,26 @@
 package io.highwater.cli;
 
-import io.highwater.cli.client.ClusterConnection;
-import io.highwater.cli.client.InternalTopics;
-import io.highwater.cli.copy.ClusterAccess;
+import io.highwater.cli.copy.ChosenTopics;
 import io.highwater.cli.copy.CopyRequest;
+import io.highwater.cli.copy.Follow;
 import io.highwater.cli.copy.TopicCopy;
+import io.highwater.cli.transfer.ClusterAccess;
+import io.highwater.cli.transfer.ClusterRetries;
 import java.io.IOException;
-import java.nio.file.Path;
+import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.kafka.common.utils.Utils;
 
 /** {@code highwater copy}. */
 final class CopyCommand extends TransferCommand {
-    private final Option<String> toServers =
-            text("--to-bootstrap-server HOST:PORT", "the cluster of the target; by default that of the source");
-    private final Option<Path> toFile = option(
-            "--to-command-config FILE",
-            "a client's settings for the target; another cluster gets none of --command-config",
-            Values::path);
+    private final TargetOptions target = new TargetOptions(this);
+    private final Option<Boolean> follow =
+            flag("--follow", "keep copying, with the offsets of groups, and lock the targets until highwater cutover");
+    private final Option<InetSocketAddress> metrics = option(
+            "--metrics HOST:PORT", "with --follow: serve the lag to Prometheus at /metrics", CopyCommand::addressOf);
+    private final TimeOptions times = new TimeOptions(this);
     private final Option<Integer> partition = option(
             "--partition NUMBER", "only this partition", text -> Values.number(text, "--partition takes a number"));
     private final Option<Long> offset = option(
@@ -32,63 +35,67 @@ final class CopyCommand extends TransferCommand {
             "--repartition", "put each key where Java's producer puts it, as another number of partitions requires");
     private final Option<Boolean> again =
             flag("--again", "also copy what an earlier run with these options has copied");
-    private final Option<Boolean> force =
-            flag("--force", "copy although the target would delete records or replace their timestamps");
+    private final Option<Boolean> wayBack =
+            flag("--way-back", "leave out the records that were copied from the target");
+    private final Option<Boolean> force = flag(
+            "--force",
+            "copy although the target would delete records, replace their timestamps, or differ from the source");
 
     CopyCommand() {
         super(
                 "copy",
-                "SOURCE [TARGET]",
-                "copy the committed records of a topic to another topic or cluster, or go on with that",
-                "0 if all committed records are copied, 3 if some are gone or left for the next run, 1 after a failure");
+                "[SOURCE] [TARGET]",
+                "copy the committed records of topics to another topic or cluster, or go on with that",
+                "0 if all committed records are copied, 3 if some are gone or left for the next run, 1 after a failure",
+                "a partition that is unavailable");
     }
 
     @Override
     void check() throws WrongUsageException {
-        super.check();
-        exclude(from, offset);
-        refuseIf(operands.size() == 1 && !hasOtherCluster(), "copy needs a target topic, or --to-bootstrap-server");
-        refuseIf(InternalTopics.contains(target()), target() + " is internal, and cannot be the target");
-        refuseIf(times().fromMs() == Long.MAX_VALUE, "--from end leaves nothing to copy");
+        target.check(true);
+        exclude(times.from, offset);
+        for (Option<?> other : List.of(times.until, endOffset, again)) {
+            exclude(follow, other);
+        }
+        refuseIf(metrics.isGiven() && !follow.isGiven(), "--metrics needs --follow");
+        refuseIf(times.range().fromMs() == Long.MAX_VALUE, "--from end leaves nothing to copy");
         refuseIf(endOffset.or(Long.MAX_VALUE) <= offset.or(0L), "--end-offset must be above the first offset");
     }
 
     @Override
-    int transfer(ClusterAccess source) throws WrongUsageException, IOException, InterruptedException {
-        String choice = Stream.of(from, until, partition, offset, endOffset, repartition)
+    int transfer(ClusterRetries retries) throws WrongUsageException, IOException, InterruptedException {
+        String choice = Stream.of(times.from, times.until, partition, offset, endOffset, repartition)
                 .filter(Option::isGiven)
                 .map(option -> " " + option + "=" + option.value())
                 .collect(Collectors.joining());
-        CopyRequest request = new CopyRequest(
-                operands.get(0),
-                target(),
+        ChosenTopics chosen = target.chosen(new CopyRequest(
+                target.source(),
+                target.target(),
                 partition.value(),
                 offset.value(),
                 endOffset.or(Long.MAX_VALUE),
-                times(),
+                times.range(),
                 repartition.isGiven(),
                 choice,
                 again.isGiven(),
-                force.isGiven());
-        try (ClusterAccess other = hasOtherCluster() ? ClusterAccess.open(otherCluster(), source.retries()) : null) {
-            return new TopicCopy(source, other == null ? source : other, request).run(dryRun.isGiven());
+                force.isGiven(),
+                wayBack.isGiven()));
+        try (ClusterAccess source = open(retries);
+                ClusterAccess other = target.open(retries)) {
+            ClusterAccess to = other == null ? source : other;
+            return follow.isGiven() && !dryRun.isGiven()
+                    ? new Follow(source, to, chosen).run(metrics.value())
+                    : new TopicCopy(source, to, chosen).run(dryRun.isGiven(), follow.isGiven());
         }
     }
 
-    private ClusterConnection otherCluster() throws WrongUsageException {
-        ClusterConnection named = ClusterConnection.of(toServers.value(), toFile.value());
-        refuseIf(
-                !named.namesCluster(),
-                "copy needs --to-bootstrap-server, because " + toFile.value() + " has no bootstrap.servers");
-        return named;
-    }
-
-    private boolean hasOtherCluster() {
-        return toServers.isGiven() || toFile.isGiven();
-    }
-
-    private String target() {
-        return operands.get(operands.size() - 1);
+    private static InetSocketAddress addressOf(String text) throws WrongUsageException {
+        String host = Utils.getHost(text);
+        Integer port = text.matches(".*:\\d{1,5}") ? Utils.getPort(text) : null;
+        if (host == null || host.isEmpty() || port == null || port < 1 || port > 0xffff) {
+            throw new WrongUsageException("--metrics takes HOST:PORT, not " + text);
+        }
+        return new InetSocketAddress(host, port);
     }
 
     private static long offsetOf(String option, String text, String pattern) throws WrongUsageException {

@@ -66,8 +66,8 @@ final class TopicRestoreCommand extends StoreCommand {
                 var unused = choose(store, request.backup()); // fails if there is none
             }
             ClusterConnection connection = running.named();
-            var unused = connection.confirm(console::note);
-            try (TopicRestore restore = new TopicRestore(store, connection, request, console)) {
+            String clusterId = connection.confirm(console::note).id();
+            try (TopicRestore restore = new TopicRestore(store, connection, clusterId, request, console)) {
                 return restore.run(dryRun.isGiven());
             }
         }

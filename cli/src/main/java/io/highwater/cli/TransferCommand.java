@@ -3,63 +3,55 @@ package io.highwater.cli;
 import io.highwater.broker.boot.Reason;
 import io.highwater.broker.boot.StartRefusedException;
 import io.highwater.cli.backup.BackupConsole;
-import io.highwater.cli.copy.ClusterAccess;
-import io.highwater.cli.copy.TimeRange;
-import io.highwater.cli.restore.ClusterRetries;
+import io.highwater.cli.transfer.ClusterAccess;
+import io.highwater.cli.transfer.ClusterRetries;
+import io.highwater.cli.transfer.TopicFailure;
 import io.highwater.text.Phrases;
-import io.highwater.text.TimeReader;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.internals.Topic;
 
-/** What {@code copy} and {@code redrive} share. Their log is off, because they name each failure themselves. */
+/** What {@code copy}, {@code cutover} and {@code redrive} share. Their log is off, because they name each failure themselves. */
 abstract class TransferCommand extends Command {
     private static final int DEFAULT_WAIT_SECONDS = 120;
 
     final ClusterOptions cluster = new ClusterOptions(this, ClusterOptions.LOCAL);
-    final Option<String> from = text("--from TIME", "begin at this time");
-    final Option<String> until = text("--until TIME", "leave out what has a later timestamp");
     final Option<Boolean> dryRun = flag("--dry-run", "say what it would do, and change nothing");
-    private final Option<Long> waitMs = option(
-            "--wait SECONDS",
-            "how long to wait for a partition that is unavailable; by default " + DEFAULT_WAIT_SECONDS,
-            Values::waitMs);
+    private final Option<Long> waitMs;
 
-    TransferCommand(String name, String operandUsage, String summary, String exitCodes) {
+    /** @param awaited follows "how long to wait for" */
+    TransferCommand(String name, String operandUsage, String summary, String exitCodes, String awaited) {
         super(Jvm.CLIENT, "OFF", name, operandUsage, summary, exitCodes);
+        waitMs = option(
+                "--wait SECONDS",
+                "how long to wait for " + awaited + "; by default " + DEFAULT_WAIT_SECONDS,
+                Values::waitMs);
     }
 
-    @Override
-    void check() throws WrongUsageException {
-        refuseIf(operands.isEmpty(), name + " needs a topic");
-        for (String topic : operands) {
+    static void checkNames(Collection<String> topics) throws WrongUsageException {
+        for (String topic : topics) {
             refuseIf(!Topic.isValid(topic), "'" + topic + "' is no valid name of a topic");
         }
-        TimeRange times = times();
-        refuseIf(
-                times.untilMs() == Long.MIN_VALUE || times.untilMs() < times.fromMs(),
-                "--until is before the time at which it begins");
     }
 
-    TimeRange times() throws WrongUsageException {
-        return TimeRange.of(
-                ConsumeCommand.timeOf("--from", from.or("start"), TimeReader::begin),
-                ConsumeCommand.timeOf("--until", until.or("end"), TimeReader::end));
+    /** The cluster of {@code --bootstrap-server}. */
+    ClusterAccess open(ClusterRetries retries) throws WrongUsageException, InterruptedException {
+        return ClusterAccess.open(cluster.namedOrLocal(true, Map.of()), retries);
     }
 
     /** Returns the exit code. */
-    abstract int transfer(ClusterAccess access) throws WrongUsageException, IOException, InterruptedException;
+    abstract int transfer(ClusterRetries retries) throws WrongUsageException, IOException, InterruptedException;
 
     @Override
     final int run() throws WrongUsageException, InterruptedException {
-        ClusterRetries retries = new ClusterRetries(
-                Duration.ofMillis(waitMs.or(TimeUnit.SECONDS.toMillis(DEFAULT_WAIT_SECONDS))),
-                new BackupConsole(out, err, false));
-        try (ClusterAccess access = ClusterAccess.open(cluster.namedOrLocal(true, Map.of()), retries)) {
-            return transfer(access);
-        } catch (IOException e) {
+        try {
+            return transfer(new ClusterRetries(
+                    Duration.ofMillis(waitMs.or(TimeUnit.SECONDS.toMillis(DEFAULT_WAIT_SECONDS))),
+                    new BackupConsole(out, err, false)));
+        } catch (IOException | TopicFailure e) {
             throw new StartRefusedException(Phrases.printable(Reason.of(e)), e);
         }
     }

@@ -6,19 +6,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.harness.OwnThread;
 import io.highwater.testkit.HighwaterTestCluster;
+import io.highwater.testkit.TestBroker;
 import java.math.BigInteger;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.utils.Utils;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
@@ -57,7 +62,7 @@ class CopyIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"none", "gzip", "snappy", "lz4", "zstd"})
-    void recordsKeepAllButTheirOffsetsWhateverTheirBatchesAndTheTargetsLimit(String codec) {
+    void recordsKeepAllThatTheyHaveWhateverTheirBatchesAndTheTargetsLimit(String codec) {
         Random random = new Random(codec.hashCode());
         topics.cluster.createTopic(source, 2);
         for (int batchBytes : new int[] {0, 700_000}) {
@@ -69,10 +74,164 @@ class CopyIT {
 
         assertThat(topics.run(0, copy)).contains("Copied 550 records");
         topics.run(0, copy + "-small");
+        topics.cluster.createTopic(target + "-small-new", 2, 1, Map.of("max.message.bytes", "10000"));
+        assertThat(topics.run(0, copy + "-small-new --offset 0")).contains("with new offsets");
+        topics.run(0, copy + "-new --offset 0");
 
-        assertThat(topics.contents(source))
-                .isEqualTo(topics.contents(target))
-                .isEqualTo(topics.contents(target + "-small"));
+        for (String suffix : List.of("", "-small", "-small-new", "-new")) {
+            assertThat(topics.withOffsets(target + suffix)).as(suffix).isEqualTo(topics.withOffsets(source));
+        }
+    }
+
+    @Test
+    void aNewTargetGetsTheOffsetsOfItsSourceFromItsStartToItsVeryEnd() throws Exception {
+        topics.cluster.createTopic(source, 1, 2);
+        topics.transact(source, List.of("deleted", "too"));
+        write("deleted", "a", "b");
+        topics.transact(source, List.of("aborted"), List.of("c", "d"), List.of("aborted", "end"));
+        topics.deleteBefore(source, 4);
+
+        assertThat(topics.run(0, copy)).contains("Copied 4 records", "with their offsets");
+        topics.transact(source, List.of("aborted"));
+        assertThat(topics.run(0, copy)).contains("Copied 0 records");
+
+        topics.cluster.moveLeader(target, 0);
+        assertThat(topics.withOffsets(target)).hasSize(4).isEqualTo(topics.withOffsets(source));
+        assertThat(topics.offset(target, OffsetSpec.earliest())).isEqualTo(4);
+        assertThat(topics.offset(target, OffsetSpec.latest())).isEqualTo(topics.offset(source, OffsetSpec.latest()));
+        TopicPartition first = new TopicPartition(target, 0);
+        assertThat(topics.admin
+                        .describeProducers(List.of(first))
+                        .partitionResult(first)
+                        .get()
+                        .activeProducers())
+                .allMatch(producer -> producer.producerId() >= 1L << 61
+                        && producer.currentTransactionStartOffset().isEmpty());
+        assertThat(topics.run(0, "verify")).isNotEmpty();
+    }
+
+    @Test
+    void anEmptyEndSurvivesCompaction() throws Exception {
+        topics.cluster.createTopic(source, 1, 1, Map.of("cleanup.policy", "compact"));
+        topics.cluster.createTopic(target, 1, 2, Map.of("cleanup.policy", "compact", "max.compaction.lag.ms", "1"));
+        for (String value : List.of("a", "aborted", "a", "b", "aborted")) {
+            topics.transact(source, List.of(value));
+            topics.run(0, copy);
+        }
+
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(2))
+                .until(() -> topics.read(target).size() == 2);
+        topics.cluster.brokers().forEach(TestBroker::restart);
+
+        assertThat(topics.offset(target, OffsetSpec.latest())).isEqualTo(10);
+        assertThat(topics.run(0, copy)).contains("with their offsets");
+    }
+
+    @Test
+    void aRecordOfAnotherWriterEndsTheOffsetsOfTheSourceOnlyIfThatIsForced() {
+        topics.cluster.createTopic(source, 1);
+        write("a");
+        topics.run(0, copy);
+        topics.write(List.of(record(target, 0, null, null, "foreign")));
+        write("b");
+
+        assertThat(topics.run(1, copy)).contains("another writer at offset 1");
+        assertThat(topics.run(0, copy + " --force")).contains("with new offsets");
+        write("c");
+        topics.run(0, copy);
+
+        assertThat(topics.values(target)).containsExactly("a", "foreign", "b", "c");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", " --offset 0"})
+    void withoutItsMarksACopyGoesOnOnlyIfItHasKeptTheOffsets(String range) throws Exception {
+        topics.cluster.createTopic(source, 1);
+        write("a");
+        topics.run(0, copy + range);
+        topics.admin
+                .deleteConsumerGroups(topics.admin.listGroups().all().get().stream()
+                        .map(GroupListing::groupId)
+                        .toList())
+                .all()
+                .get();
+        write("b");
+
+        topics.run(range.isEmpty() ? 0 : 1, copy + range + " --force");
+
+        assertThat(topics.values(target)).isEqualTo(range.isEmpty() ? List.of("a", "b") : List.of("a"));
+    }
+
+    /** Its last step had the offsets 1 to 3 of both partitions, and the first two records of the first have arrived. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aCopyOfTheLastReleaseThatWasInterruptedGoesOn(boolean repartitions) throws Exception {
+        topics.cluster.createTopic(source, 2);
+        topics.cluster.createTopic(target, repartitions ? 1 : 2);
+        topics.write(IntStream.range(0, 10)
+                .mapToObj(index -> record(source, index / 5, null, null, "" + index))
+                .toList());
+        topics.write(List.of(
+                record(target, 0, null, null, "0"),
+                record(target, repartitions ? 0 : 1, null, null, "5"),
+                record(target, 0, null, null, "1"),
+                record(target, 0, null, null, "2")));
+        TopicPartition first = new TopicPartition(target, 0);
+        long producer = topics.admin
+                .describeProducers(List.of(first))
+                .partitionResult(first)
+                .get()
+                .activeProducers()
+                .getFirst()
+                .producerId();
+        var ids = topics.admin
+                .describeTopics(List.of(source, target))
+                .allTopicNames()
+                .get();
+        String positions = "__highwater_positions";
+        if (!topics.admin.listTopics().names().get().contains(positions)) {
+            topics.cluster.createTopic(positions, 1, 1, Map.of("cleanup.policy", "compact"));
+        }
+        topics.write(List.of(record(
+                positions,
+                0,
+                null,
+                "copy %s %s %s%s #position"
+                        .formatted(
+                                topics.admin.describeCluster().clusterId().get(),
+                                ids.get(source).topicId(),
+                                ids.get(target).topicId(),
+                                repartitions ? " --repartition=true" : ""),
+                "copy %d %d %d 0 -1\nintent %d 0 %s\nnext 1 1\npending 4 4\n"
+                        .formatted(
+                                Long.MIN_VALUE,
+                                Long.MAX_VALUE,
+                                repartitions ? 1 : 2,
+                                producer,
+                                repartitions ? "2" : "1 1"))));
+
+        assertThat(topics.run(0, copy + (repartitions ? " --repartition" : ""))).contains("Copied 6 records");
+
+        assertThat(topics.values(target)).containsExactlyInAnyOrderElementsOf(topics.values(source));
+    }
+
+    @Test
+    void aTargetGetsTheNewPartitionsOfItsSource() throws Exception {
+        topics.cluster.createTopic(source, 1);
+        write("a");
+        topics.run(0, copy);
+        topics.admin
+                .createPartitions(Map.of(source, NewPartitions.increaseTo(2)))
+                .all()
+                .get();
+        topics.cluster.awaitSameMetadata();
+        topics.write(List.of(record(source, 1, null, null, "b")));
+
+        topics.run(0, copy + " --dry-run");
+        topics.run(0, copy);
+
+        assertThat(topics.withOffsets(target)).hasSize(2).isEqualTo(topics.withOffsets(source));
     }
 
     @Test
@@ -132,14 +291,23 @@ class CopyIT {
         topics.delete(source);
         topics.cluster.createTopic(source, 1);
         write("c");
-        topics.run(0, copy);
+        assertThat(topics.run(1, copy)).contains("created again since it was copied up to offset 2");
+        topics.run(0, copy + " --again");
         assertThat(topics.values(target)).containsExactly("a", "b", "b", "a", "b", "c");
 
         topics.delete(target);
         topics.run(0, copy + " --until 0~s~ago");
         assertThat(topics.run(1, copy + " --until 0~s~ago")).contains("has copied the records up to");
         assertThat(topics.values(target)).containsExactly("c");
-        assertThat(topics.admin.listGroups().all().get()).isEmpty();
+        for (GroupListing group : topics.admin.listGroups().all().get()) {
+            assertThat(topics.admin
+                            .listConsumerGroupOffsets(group.groupId())
+                            .partitionsToOffsetAndMetadata()
+                            .get()
+                            .values())
+                    .as("offsets that lag")
+                    .allMatch(Objects::isNull);
+        }
     }
 
     @Test
@@ -290,9 +458,9 @@ class CopyIT {
         topics.write(List.of(record(target, 0, null, null, "new")));
         String back = "copy " + target + " " + source;
 
-        assertThat(topics.run(1, back)).contains(target + " has a copy of " + source);
+        assertThat(topics.run(1, back)).contains(target + "-0 has a copy of " + source + " at offset 0");
         topics.run(1, back + " --repartition");
-        topics.run(0, back + " --offset 2");
+        assertThat(topics.run(0, back + " --way-back")).contains("Copied 1 records", "Left out 2");
         topics.run(1, copy);
 
         assertThat(topics.values(source)).containsExactly("a", "b", "new");
@@ -335,6 +503,7 @@ class CopyIT {
 
     @Test
     void aLaterRunDoesNotReplaceWhatOthersHaveWrittenToACompactedTarget() {
+        String copy = this.copy + " --offset 0";
         topics.cluster.createTopic(source, 1, 1, Map.of("cleanup.policy", "compact"));
         for (String value : List.of("a", "b")) {
             topics.write(List.of(record(source, 0, null, "k", value)));
@@ -370,12 +539,17 @@ class CopyIT {
         topics.cluster.createTopic(source, 1);
         topics.cluster.createTopic(target, 1, 1, Map.of(setting, value));
         topics.write(List.of(record(source, 0, System.currentTimeMillis() - 7_200_000, null, "x".repeat(200))));
+        String copy = this.copy + " --offset 0";
 
         assertThat(topics.run(1, copy)).contains(reason);
         assertThat(topics.values(target)).isEmpty();
         if (setting.equals("cleanup.policy")) {
             assertThat(topics.run(1, copy + " --force")).contains("without a key");
         }
+        // Batches that bring their offsets keep their timestamps too.
+        topics.run(setting.startsWith("message.timestamp") ? 0 : 1, this.copy);
+        assertThat(topics.contents(target))
+                .isEqualTo(setting.startsWith("message.timestamp") ? topics.contents(source) : List.of());
     }
 
     @Test
@@ -405,7 +579,8 @@ class CopyIT {
                 .config("log.cleanup.policy", "compact")
                 .config("log.message.timestamp.type", "LogAppendTime")
                 .start())) {
-            String line = "copy " + source + " --to-bootstrap-server " + other.cluster.bootstrapServers();
+            String whole = copy + " --to-bootstrap-server " + other.cluster.bootstrapServers();
+            String line = "copy " + source + " --offset 0 --to-bootstrap-server " + other.cluster.bootstrapServers();
 
             assertThat(topics.run(0, line + " --dry-run")).contains("Would create", "Would copy up to 2 records");
             assertThat(other.admin.listTopics().names().get()).isEmpty();
@@ -421,6 +596,12 @@ class CopyIT {
                             "retention.ms", "-1",
                             "message.timestamp.type", "CreateTime",
                             "message.timestamp.before.max.ms", "" + Long.MAX_VALUE));
+
+            topics.run(0, whole);
+            assertThat(other.withOffsets(target)).isEqualTo(topics.withOffsets(source));
+            assertThat(other.ownSettings(target))
+                    .containsAllEntriesOf(Map.of(
+                            "message.timestamp.type", "LogAppendTime", "message.timestamp.before.max.ms", "1000"));
         }
     }
 
@@ -433,6 +614,12 @@ class CopyIT {
         copy a b --from start --offset 1      | do not go together
         copy a b --offset 5 --end-offset 5    | must be above
         copy a b --from 1~s~ago --until start | --until is before
+        copy a --all                          | name one topic
+        copy --all                            | needs --to-bootstrap-server
+        copy a b --follow --until 1~s~ago     | do not go together
+        copy a b --metrics localhost:1        | needs --follow
+        copy a b --follow --metrics 9000      | takes HOST:PORT
+        cutover                               | needs a topic
         redrive a b                           | does not take b
         """)
     void wrongUsageIsNamed(String line, String reason) {

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -26,6 +27,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.awaitility.Awaitility;
 
 /** Writes and reads the topics of a cluster with Kafka's clients, for the tests of copy and redrive. */
 final class StoredTopics implements AutoCloseable {
@@ -96,6 +98,7 @@ final class StoredTopics implements AutoCloseable {
         Map<String, Object> settings = Map.of(
                 "bootstrap.servers", cluster.bootstrapServers(),
                 "isolation.level", "read_committed",
+                "allow.auto.create.topics", "false",
                 "fetch.max.wait.ms", "10");
         try (var consumer = new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
             consumer.assign(consumer.partitionsFor(topic).stream()
@@ -115,6 +118,48 @@ final class StoredTopics implements AutoCloseable {
     /** All of each record but its offset. */
     List<String> contents(String topic) {
         return read(topic).stream().map(StoredTopics::contentOf).toList();
+    }
+
+    /** All of each record. */
+    List<String> withOffsets(String topic) {
+        return read(topic).stream()
+                .map(each -> each.offset() + " " + contentOf(each))
+                .toList();
+    }
+
+    /** Of its first partition. */
+    long offset(String topic, OffsetSpec spec) throws Exception {
+        TopicPartition first = new TopicPartition(topic, 0);
+        return admin.listOffsets(Map.of(first, spec))
+                .partitionResult(first)
+                .get()
+                .offset();
+    }
+
+    /** Each list of values is a transaction in the first partition. One that begins with "aborted" is aborted. */
+    @SafeVarargs
+    final void transact(String topic, List<String>... transactions) throws Exception {
+        try (var producer = producer(Map.of("transactional.id", topic))) {
+            producer.initTransactions();
+            for (List<String> values : transactions) {
+                producer.beginTransaction();
+                long last = 0;
+                for (String value : values) {
+                    last = producer.send(record(topic, 0, null, value, value))
+                            .get()
+                            .offset();
+                }
+                if (values.getFirst().equals("aborted")) {
+                    producer.abortTransaction();
+                } else {
+                    producer.commitTransaction();
+                }
+                long marker = last + 1;
+                Awaitility.await()
+                        .pollInterval(Duration.ofMillis(10))
+                        .until(() -> offset(topic, OffsetSpec.latest()) > marker);
+            }
+        }
     }
 
     List<String> values(String topic) {

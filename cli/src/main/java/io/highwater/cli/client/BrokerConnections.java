@@ -46,7 +46,14 @@ public final class BrokerConnections implements AutoCloseable {
     @FunctionalInterface
     public interface Question {
         /** Returns the answer. */
-        boolean ask() throws InterruptedException;
+        boolean ask(Node broker) throws InterruptedException;
+    }
+
+    /** What has become of one request. */
+    @FunctionalInterface
+    public interface Answer {
+        /** Fails if no response has come. */
+        ApiMessage body() throws IOException;
     }
 
     /** Connects to nobody yet. */
@@ -113,37 +120,67 @@ public final class BrokerConnections implements AutoCloseable {
     }
 
     /**
-     * Sends a request that must not arrive after the caller has given it up. It waits for up to {@code maxWait}, if that
-     * is longer than {@code request.timeout.ms}. If it gives up or the process is killed, the connection is reset,
-     * because after an ordinary close the kernel would go on sending for minutes.
+     * Sends one request to each broker at once, and returns all their answers. No request arrives after the caller has given
+     * it up: then, and if the process is killed, the connection is reset, because after an ordinary close the kernel would go
+     * on sending for minutes.
      *
+     * @param maxWait for a response, if that is longer than {@code request.timeout.ms}
      * @param isPointless is asked after each {@code request.timeout.ms} without a response
      */
-    public ApiMessage sendWrite(Node broker, AbstractRequest.Builder<?> request, Duration maxWait, Question isPointless)
+    public Map<Node, Answer> sendAll(
+            Map<Node, AbstractRequest.Builder<?>> requests, Duration maxWait, Question isPointless)
             throws IOException, InterruptedException {
-        connect(broker);
-        String id = broker.idString();
+        Map<Node, Answer> answers = new HashMap<>();
+        Map<String, Node> waiting = new HashMap<>();
+        for (Node broker : requests.keySet()) {
+            try {
+                connect(broker);
+                waiting.put(broker.idString(), broker);
+            } catch (IOException e) {
+                answers.put(broker, failed(e));
+            }
+        }
         long nowMs = SteadyTime.INSTANCE.milliseconds();
         int limitMs = (int) Math.min(Integer.MAX_VALUE, Math.max(timeoutMs, maxWait.toMillis()));
-        selector.resetAtClose(id, true);
-        client.send(client.newClientRequest(id, request, nowMs, true, limitMs, null), nowMs);
-        for (long askAtMs = nowMs + timeoutMs; ; nowMs = SteadyTime.INSTANCE.milliseconds()) {
-            List<ClientResponse> responses = client.poll(POLL_MS, nowMs);
-            if (!responses.isEmpty()) {
-                selector.resetAtClose(id, false);
-                return bodyOf(responses.get(0));
+        for (Node broker : List.copyOf(waiting.values())) {
+            if (client.isReady(broker, nowMs)) {
+                selector.resetAtClose(broker.idString(), true);
+                client.send(
+                        client.newClientRequest(broker.idString(), requests.get(broker), nowMs, true, limitMs, null),
+                        nowMs);
+            } else {
+                answers.put(
+                        waiting.remove(broker.idString()),
+                        failed(new IOException("broker " + broker.id() + " has closed the connection")));
+            }
+        }
+        for (long askAtMs = nowMs + timeoutMs; !waiting.isEmpty(); nowMs = SteadyTime.INSTANCE.milliseconds()) {
+            for (ClientResponse response : client.poll(POLL_MS, nowMs)) {
+                selector.resetAtClose(response.destination(), false);
+                answers.put(waiting.remove(response.destination()), () -> bodyOf(response));
             }
             if (Thread.interrupted()) {
                 throw new InterruptedException();
             }
             if (nowMs >= askAtMs) {
-                if (isPointless.ask()) {
-                    client.close(id);
-                    throw new IOException("broker " + id + " does not answer");
+                for (Node broker : List.copyOf(waiting.values())) {
+                    if (isPointless.ask(broker)) {
+                        client.close(broker.idString());
+                        answers.put(
+                                waiting.remove(broker.idString()),
+                                failed(new IOException("broker " + broker.id() + " does not answer")));
+                    }
                 }
                 askAtMs = SteadyTime.INSTANCE.milliseconds() + timeoutMs;
             }
         }
+        return answers;
+    }
+
+    private static Answer failed(IOException failure) {
+        return () -> {
+            throw failure;
+        };
     }
 
     private static ApiMessage bodyOf(ClientResponse response) throws IOException {

@@ -1,5 +1,6 @@
 package io.highwater.cli.copy;
 
+import io.highwater.cli.transfer.LogBounds;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -39,16 +40,15 @@ record CopyPlan(
         List<Long> ends = new ArrayList<>();
         boolean skipsEarlier = false;
         for (LogBounds log : bounds) {
-            int index = first.size();
             long asked = firstAsked(request, log, atTime.getOrDefault(log.partition(), log.start()));
-            if (earlier != null && index < earlier.next().size()) {
-                long next = earlier.next().get(index);
-                long read = resumes ? earlier.pending().get(index) : next;
-                if (read > Math.max(log.stable(), log.highWatermark())) {
+            Long next = earlier == null ? null : earlier.next().get(log.partition());
+            if (next != null) {
+                if (next > Math.max(log.stable(), log.highWatermark())) {
                     throw new IOException(log.partition().topicPartition() + " has lost records: it ends at "
-                            + log.highWatermark() + ", but an earlier run has read it up to " + read + ". " + AGAIN);
+                            + log.highWatermark() + ", but an earlier run has read it up to " + next
+                            + ". Copy into a new topic; " + AGAIN);
                 }
-                skipsEarlier |= asked < read;
+                skipsEarlier |= asked < next;
                 // A beginning such as "1 hour ago" may have passed the position. Retention that has is reported.
                 asked = resumes || asked == log.start() ? next : Math.max(next, asked);
             }
@@ -87,15 +87,33 @@ record CopyPlan(
         return times.untilMs() < asked.fromMs();
     }
 
-    /** Where the earlier run has ended in a partition that this one begins later; null if there is none. */
-    @Nullable
-    Place firstSkipped() {
-        List<Long> next = earlier == null ? List.of() : earlier.next();
-        return IntStream.range(0, Math.min(next.size(), first.size()))
-                .filter(index -> next.get(index) < first.get(index))
-                .mapToObj(index -> new Place(bounds.get(index).partition(), next.get(index)))
-                .findFirst()
-                .orElse(null);
+    /**
+     * How the range differs from the one that was asked for.
+     *
+     * @param namesEarlier whether to say that it goes on from an earlier run
+     */
+    List<String> notes(CopyRequest request, boolean namesEarlier) {
+        List<String> notes = new ArrayList<>();
+        if (earlier != null && namesEarlier) {
+            notes.add((earlier.isFinished()
+                            ? "An earlier run has copied " + request.source() + ", so only newer records follow"
+                            : "Going on where an earlier copy of " + request.source() + " was interrupted")
+                    + "; " + AGAIN + ".");
+        }
+        if (times.untilMs() != request.times().untilMs()) {
+            notes.add("The range ends at " + Instant.ofEpochMilli(times.untilMs()) + ", as in that run.");
+        }
+        Long offset = request.offset();
+        for (LogBounds log : bounds) {
+            if (earlier == null
+                    && offset != null
+                    && offset >= 0
+                    && (offset < log.start() || offset > log.highWatermark())) {
+                notes.add(log.partition().topicPartition() + " has no offset " + offset + ": it begins at "
+                        + log.start() + " and ends at " + log.highWatermark() + ".");
+            }
+        }
+        return notes;
     }
 
     List<TopicIdPartition> partitions() {
@@ -104,12 +122,8 @@ record CopyPlan(
 
     /** Each holds at most one record. */
     long offsets() {
-        return offsetsFrom(first);
-    }
-
-    long offsetsFrom(List<Long> next) {
-        return IntStream.range(0, next.size())
-                .mapToLong(index -> Math.max(0, ends.get(index) - next.get(index)))
+        return IntStream.range(0, first.size())
+                .mapToLong(index -> ends.get(index) - first.get(index))
                 .sum();
     }
 

@@ -12,28 +12,34 @@ import static org.apache.kafka.common.config.TopicConfig.MIN_IN_SYNC_REPLICAS_CO
 import static org.apache.kafka.common.config.TopicConfig.RETENTION_BYTES_CONFIG;
 import static org.apache.kafka.common.config.TopicConfig.RETENTION_MS_CONFIG;
 
-import io.highwater.cli.backup.BackupConsole;
 import io.highwater.cli.records.TimestampRule;
-import io.highwater.cli.restore.TargetTopic;
+import io.highwater.cli.transfer.Leaders;
+import io.highwater.cli.transfer.LogBounds;
+import io.highwater.cli.transfer.TargetRules;
+import io.highwater.cli.transfer.TargetTopic;
+import io.highwater.controlplane.TopicDefinition;
 import io.highwater.scheduling.Clock;
+import io.highwater.storage.log.MoveState;
 import io.highwater.text.Phrases;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.record.TimestampType;
+import org.jspecify.annotations.Nullable;
 
 /** Checks that a topic would keep what is copied into it, or creates one that does. */
 final class CopyTarget {
@@ -44,110 +50,149 @@ final class CopyTarget {
             RETENTION_BYTES_CONFIG,
             DELETE_RETENTION_MS_CONFIG,
             MIN_COMPACTION_LAG_MS_CONFIG,
+            TopicConfig.MAX_COMPACTION_LAG_MS_CONFIG,
             MAX_MESSAGE_BYTES_CONFIG,
+            MESSAGE_TIMESTAMP_TYPE_CONFIG,
+            MESSAGE_TIMESTAMP_BEFORE_MAX_MS_CONFIG,
             MESSAGE_TIMESTAMP_AFTER_MAX_MS_CONFIG);
 
     private static final String TIERING = "tiered storage";
 
+    private final CopyRun run;
     private final Leaders writers;
-    private final ClusterAccess from;
-    private final ClusterAccess to;
+    private final Sides sides;
     private final CopyRequest request;
-    private final CopyPlan plan;
+    private final TopicDescription source;
     private final Config sourceSettings;
-    private final boolean knowsSource;
-    private final BackupConsole console;
 
-    CopyTarget(Leaders readers, Leaders writers, CopyRequest request, CopyPlan plan)
-            throws IOException, InterruptedException {
+    CopyTarget(CopyRun run, Leaders writers, Sides sides) {
+        this.run = run;
         this.writers = writers;
-        this.from = readers.cluster;
-        this.to = writers.cluster;
-        this.request = request;
-        this.plan = plan;
-        Optional<Config> known = readers.settings(request.source());
-        this.sourceSettings = known.orElse(TargetRules.ASSUMED);
-        this.knowsSource = known.isPresent();
-        this.console = to.retries().console();
+        this.sides = sides;
+        this.request = sides.request();
+        this.source = Objects.requireNonNull(sides.source());
+        this.sourceSettings = Objects.requireNonNullElse(sides.sourceSettings(), TargetRules.ASSUMED);
     }
 
-    TargetRules check(TopicDescription source, TopicDescription target) throws IOException, InterruptedException {
+    /** Their values, also those that the topic takes from its brokers. */
+    static Map<String, String> essentialOf(@Nullable Config settings) {
+        return settings == null
+                ? Map.of()
+                : ESSENTIAL.stream()
+                        .map(settings::get)
+                        .filter(each -> each != null && each.value() != null)
+                        .collect(Collectors.toMap(ConfigEntry::name, ConfigEntry::value));
+    }
+
+    /** Whether the job's target takes DeleteRecords. */
+    static boolean takesDeletions(TopicJob job) {
+        Config settings = job.sides.target() == null || job.move != MoveState.NONE
+                ? job.sides.sourceSettings()
+                : job.sides.targetSettings();
+        return settings != null && settings.get(CLEANUP_POLICY_CONFIG).value().contains(CLEANUP_POLICY_DELETE);
+    }
+
+    /**
+     * Checks the number of partitions. A target that has had as many as its source gets the source's new ones.
+     *
+     * @param earlierCount how many it had in an earlier run; 0 if there was none
+     */
+    TopicDescription fit(TopicDescription target, int earlierCount, boolean isDryRun)
+            throws IOException, InterruptedException {
         String name = target.name();
         int count = target.partitions().size();
-        CopyPosition earlier = plan.earlier();
-        if (count != source.partitions().size() && !request.repartitions()) {
-            throw new IOException(source.name() + " has " + source.partitions().size() + " partitions and " + name
+        int wanted = source.partitions().size();
+        if (request.repartitions() && earlierCount > 0 && earlierCount != count) {
+            throw new IOException(
+                    name + " had " + earlierCount
+                            + " partitions when the earlier records were copied, so their keys would be split. Copy into a new topic");
+        } else if (request.repartitions() || count == wanted) {
+            return target;
+        } else if (earlierCount == 0 || count > wanted || !writers.may(name, AclOperation.ALTER)) {
+            throw new IOException(source.name() + " has " + wanted + " partitions and " + name
                     + " has " + count + ", so later records of a key could go to another partition than the copied"
                     + " ones. Give both the same number, or add --repartition to put each key where Java's"
                     + " producer puts it");
-        } else if (request.repartitions() && earlier != null && earlier.targetPartitions() != count) {
-            throw new IOException(name + " had " + earlier.targetPartitions() + " partitions when the earlier records"
-                    + " were copied, so their keys would be split. Copy into a new topic");
         }
-        Optional<Config> known = writers.settings(name);
-        Config settings = known.orElse(TargetRules.ASSUMED);
+        run.to.topic(name).growTo(wanted, isDryRun);
+        run.note(request, name + (isDryRun ? " would get " : " has now ") + wanted + " partitions, like its source.");
+        return isDryRun ? target : run.to.topic(name).await(wanted);
+    }
+
+    /** Gives the existing target of a move this state, and the essential settings of its source. */
+    TargetRules lock(MoveState move, boolean isDryRun) throws IOException, InterruptedException {
+        Map<String, String> changes = sides.settingsToCarry();
+        if (!changes.isEmpty()) {
+            run.console.note(request.target() + (isDryRun ? " would get " : " gets ") + changes + ", like its source.");
+        }
+        if (move != sides.move()) {
+            changes.put(MoveState.SETTING, move.text());
+        }
+        if (!changes.isEmpty()) {
+            run.to.topic(request.target()).configure(changes, Set.of(), isDryRun);
+        }
+        return TargetRules.taking(Math.max(
+                TargetRules.of(sourceSettings).maxBatchBytes(),
+                TargetRules.of(Objects.requireNonNull(sides.targetSettings())).maxBatchBytes()));
+    }
+
+    /** @param hasOthers whether the target has records that are not from this copy */
+    TargetRules check(CopyPlan plan, List<LogBounds> logs, boolean keepsOffsets, boolean hasOthers)
+            throws IOException, InterruptedException {
+        String name = request.target();
+        Config settings = Objects.requireNonNullElse(sides.targetSettings(), TargetRules.ASSUMED);
         TargetRules rules = TargetRules.of(settings);
         TimestampRule timestamps = rules.timestamps();
-        if (!timestamps.isReplaced() && beginsOlderThan(timestamps.maxAgeMs())) {
+        if (!keepsOffsets && !timestamps.isReplaced() && beginsOlderThan(plan, timestamps.maxAgeMs())) {
             throw new IOException(name + " refuses timestamps that are older than "
                     + Phrases.duration(timestamps.maxAgeMs()) + ": raise its message.timestamp.before.max.ms");
         }
-        List<LogBounds> logs = to.bounds(ClusterAccess.partitionsOf(target));
-        checkEarlierRecords(logs);
-        boolean hasOthers = earlier == null ? !logs.stream().allMatch(LogBounds::isEmpty) : earlier.isOvertakenIn(logs);
+        checkEarlierRecords(plan, logs);
         List<String> losses = new ArrayList<>();
-        if (timestamps.isReplaced()) {
+        if (!keepsOffsets && timestamps.isReplaced()) {
             losses.add("replace the timestamps, because its message.timestamp.type is LogAppendTime");
-        } else if (beginsOlderThan(timestamps.retentionMs())) {
+        } else if (beginsOlderThan(plan, timestamps.retentionMs())) {
             losses.add("delete the oldest records at once, because its retention.ms is " + timestamps.retentionMs());
         }
-        if (knowsSource
+        int count = request.repartitions() ? logs.size() : source.partitions().size();
+        if (sides.sourceSettings() != null
                 && settings.get(CLEANUP_POLICY_CONFIG).value().contains(CLEANUP_POLICY_DELETE)
                 && retainedBytes(settings, count)
                         < retainedBytes(sourceSettings, source.partitions().size())) {
             losses.add("keep fewer bytes than " + source.name() + ", because of its retention.bytes");
         }
         if (rules.isCompacted() && !TargetRules.of(sourceSettings).isCompacted()) {
-            losses.add("keep only the last record of each key, and refuse those without one, because it is compacted");
+            losses.add("keep only the last record of each key, and none without a key, because it is compacted");
         } else if (rules.isCompacted() && hasOthers) {
             losses.add("replace its own values of the same keys, also newer ones, because it is compacted");
         }
-        if (known.isEmpty()) {
+        if (sides.targetSettings() == null) {
             String doubt = "this login lacks DescribeConfigs on " + name;
             if (hasOthers && !request.isForced()) {
                 throw new IOException(
                         doubt
                                 + ", which has records that compaction might replace with the copied ones. Add that right, or --force");
             }
-            console.note("Nothing has checked that " + name + " keeps the records and their timestamps, because "
-                    + doubt + ".");
+            run.note(
+                    request,
+                    "Nothing has checked that " + name + " keeps the records and their timestamps, because " + doubt
+                            + ".");
         }
         if (!losses.isEmpty() && !request.isForced()) {
             throw new IOException(name + " would " + String.join("; and ", losses) + ". Change that, or add --force");
         }
-        losses.forEach(loss -> console.note(name + " will " + loss + "."));
+        losses.forEach(loss -> run.note(request, name + " will " + loss + "."));
         if (hasOthers) {
-            console.note(name + " has records that are not from this copy. The copied ones are added behind them.");
+            run.note(
+                    request, name + " has records that are not from this copy. The copied ones are added behind them.");
         }
         return rules;
     }
 
-    boolean isSourceCompacted() {
-        return TargetRules.of(sourceSettings).isCompacted();
-    }
-
-    /** For at least so long the source keeps a tombstone. */
-    long sourceDeleteRetentionMs() {
-        ConfigEntry setting = sourceSettings.get(DELETE_RETENTION_MS_CONFIG);
-        return setting == null
-                ? Duration.ofDays(1).toMillis()
-                : Math.min(Long.MAX_VALUE / 2, Long.parseLong(setting.value()));
-    }
-
-    /** A position outlives the records that it stands for. */
-    private void checkEarlierRecords(List<LogBounds> logs) throws IOException {
+    /** A mark outlives the records that it stands for. */
+    private void checkEarlierRecords(CopyPlan plan, List<LogBounds> logs) throws IOException {
         Integer only = request.repartitions() ? null : request.partition();
-        List<LogBounds> written = only == null ? logs : List.of(logs.get(only));
+        List<LogBounds> written = only == null || only >= logs.size() ? logs : List.of(logs.get(only));
         if (plan.skipsEarlier()
                 && written.stream().allMatch(LogBounds::isEmpty)
                 && written.stream().anyMatch(log -> log.start() > 0)) {
@@ -156,15 +201,17 @@ final class CopyTarget {
                 throw new IOException(
                         "the " + fact + ". --again copies the whole range once more, and --force only the rest");
             }
-            console.note("The " + fact + ".");
+            run.note(request, "The " + fact + ".");
         }
     }
 
-    TargetRules create(TopicDescription source, boolean isDryRun) throws IOException, InterruptedException {
-        TargetTopic topic = to.topic(request.target());
-        topic.checkRights("create", List.of(AclOperation.DESCRIBE_CONFIGS), writers.brokers);
-        if (!knowsSource) {
-            console.note(
+    TargetRules create(CopyPlan plan, boolean keepsOffsets, MoveState move, boolean isDryRun)
+            throws IOException, InterruptedException {
+        TargetTopic topic = run.to.topic(request.target());
+        writers.checkRights("create", topic.name(), AclOperation.DESCRIBE_CONFIGS);
+        if (sides.sourceSettings() == null) {
+            run.note(
+                    request,
                     topic.name() + " gets settings that keep all records, because this login lacks DescribeConfigs on "
                             + source.name() + ".");
         }
@@ -174,9 +221,10 @@ final class CopyTarget {
                 .mapToInt(each -> each.replicas().size())
                 .min()
                 .orElse(1);
-        int replicas = to.possibleReplicas(topic.name(), partitions, wanted);
+        int replicas = run.to.possibleReplicas(topic.name(), partitions, wanted);
         if (replicas < wanted) {
-            console.note(
+            run.note(
+                    request,
                     topic.name() + " gets " + replicas + " instead of " + wanted + " replicas, one on each broker.");
         }
         Map<String, String> settings = ownSettings(replicas);
@@ -190,15 +238,18 @@ final class CopyTarget {
             leaveOutRefused(topic, replicas, settings);
             inherited = topic.settingsIfCreated(partitions, replicas, settings);
         }
-        for (var needed : neededSettings().entrySet()) {
+        for (var needed : neededSettings(plan, keepsOffsets, move).entrySet()) {
             ConfigEntry otherwise = inherited.get(needed.getKey());
             if (otherwise != null && !needed.getValue().equals(otherwise.value())) {
                 settings.put(needed.getKey(), needed.getValue());
             }
         }
+        if (move != MoveState.NONE) {
+            settings.put(MoveState.SETTING, move.text());
+        }
         TargetRules rules = TargetRules.of(topic.settingsIfCreated(partitions, replicas, settings));
         topic.create(partitions, replicas, settings, isDryRun);
-        console.note((isDryRun ? "Would create " : "Created ") + topic.name() + " with " + partitions
+        run.console.note((isDryRun ? "Would create " : "Created ") + topic.name() + " with " + partitions
                 + " partitions, a replication factor of " + replicas
                 + (settings.isEmpty() ? "" : ", and " + settings) + ".");
         return rules;
@@ -225,7 +276,8 @@ final class CopyTarget {
                 if (!(e.getCause() instanceof InvalidConfigurationException refusal)) {
                     throw e;
                 }
-                console.note(
+                run.note(
+                        request,
                         group.getKey().equals(TIERING)
                                 ? topic.name()
                                         + " gets no tiered storage, which its cluster refuses. All its records stay on the brokers' disks."
@@ -241,7 +293,7 @@ final class CopyTarget {
         for (ConfigEntry each : sourceSettings.entries()) {
             if (each.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG
                     && each.value() != null
-                    && !each.name().endsWith(".throttled.replicas")) {
+                    && !TopicDefinition.TEMPORARY.contains(each.name())) {
                 settings.put(each.name(), each.value());
             }
         }
@@ -251,35 +303,38 @@ final class CopyTarget {
         return settings;
     }
 
-    private Map<String, String> neededSettings() throws IOException, InterruptedException {
-        Map<String, String> needed = new HashMap<>();
-        ESSENTIAL.stream()
-                .map(sourceSettings::get)
-                .filter(Objects::nonNull)
-                .forEach(each -> needed.put(each.name(), each.value()));
-        needed.put(MESSAGE_TIMESTAMP_TYPE_CONFIG, TimestampType.CREATE_TIME.name);
-        needed.put(MESSAGE_TIMESTAMP_BEFORE_MAX_MS_CONFIG, Long.toString(Long.MAX_VALUE));
+    /** A leader takes the timestamps of placed batches as they are. A move is to keep records just as long as its source. */
+    private Map<String, String> neededSettings(CopyPlan plan, boolean keepsOffsets, MoveState move)
+            throws IOException, InterruptedException {
+        Map<String, String> needed = new HashMap<>(essentialOf(sourceSettings));
         TimestampRule timestamps = TimestampRule.of(sourceSettings);
-        if (timestamps.isReplaced()) {
-            console.note(
-                    request.target() + " gets message.timestamp.type=CreateTime, so that it keeps the timestamps.");
+        if (!keepsOffsets) {
+            needed.put(MESSAGE_TIMESTAMP_TYPE_CONFIG, TimestampType.CREATE_TIME.name);
+            needed.put(MESSAGE_TIMESTAMP_BEFORE_MAX_MS_CONFIG, Long.toString(Long.MAX_VALUE));
+            if (timestamps.isReplaced()) {
+                run.note(
+                        request,
+                        request.target() + " gets message.timestamp.type=CreateTime, so that it keeps the timestamps.");
+            }
         }
-        if (beginsOlderThan(timestamps.retentionMs())) {
+        if (move == MoveState.NONE && beginsOlderThan(plan, timestamps.retentionMs())) {
             needed.put(RETENTION_MS_CONFIG, "-1");
-            console.note(request.target() + " gets retention.ms=-1, because " + timestamps.retentionMs()
-                    + " would delete the oldest records at once. Set it when they may go.");
+            run.note(
+                    request,
+                    request.target() + " gets retention.ms=-1, because " + timestamps.retentionMs()
+                            + " would delete the oldest records at once. Set it when they may go.");
         }
         return needed;
     }
 
     /** Retention deletes from the beginning, so old records behind a newer one are safe. */
-    private boolean beginsOlderThan(long ageMs) throws IOException, InterruptedException {
+    private boolean beginsOlderThan(CopyPlan plan, long ageMs) throws IOException, InterruptedException {
         long oldestMs = Clock.SYSTEM.wallMs() - ageMs;
         return ageMs >= 0
+                && plan.offsets() > 0
                 && oldestMs > Math.max(0, plan.times().fromMs())
                 && (plan.times().untilMs() < oldestMs
-                        ? plan.offsets() > 0
-                        : plan.beginsBefore(from.offsets(
+                        || plan.beginsBefore(run.from.offsets(
                                 plan.partitions(),
                                 OffsetSpec.forTimestamp(oldestMs),
                                 IsolationLevel.READ_UNCOMMITTED)));

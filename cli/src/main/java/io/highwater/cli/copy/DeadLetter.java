@@ -2,6 +2,7 @@ package io.highwater.cli.copy;
 
 import io.highwater.cli.client.InternalTopics;
 import io.highwater.cli.records.Origin;
+import io.highwater.cli.transfer.RawRecord;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

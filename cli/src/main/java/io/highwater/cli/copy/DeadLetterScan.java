@@ -1,6 +1,9 @@
 package io.highwater.cli.copy;
 
 import io.highwater.cli.backup.BackupConsole;
+import io.highwater.cli.transfer.BatchReader;
+import io.highwater.cli.transfer.ClusterAccess;
+import io.highwater.cli.transfer.LogBounds;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -49,9 +52,7 @@ final class DeadLetterScan {
             throws IOException, InterruptedException {
         for (LogBounds log : cluster.settledBounds(ClusterAccess.partitionsOf(topic))) {
             TopicIdPartition partition = log.partition();
-            if (log.hasOpenTransaction()) {
-                report.onUnread(new Place(partition, log.stable()));
-            }
+            report.shortfalls.onEnd(partition.topicPartition(), log.stable(), log.highWatermark());
             reader.forEach(partition, log.start(), log.stable(), IsolationLevel.READ_COMMITTED, (record, producer) -> {
                 onRecord(DeadLetter.of(partition, record));
                 console.progress("Reading " + topic.name() + "; letters so far: " + letters.size());

@@ -1,5 +1,9 @@
 package io.highwater.cli.copy;
 
+import io.highwater.cli.transfer.BatchReader;
+import io.highwater.cli.transfer.Leaders;
+import io.highwater.cli.transfer.LogBounds;
+import io.highwater.cli.transfer.RawRecord;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -60,7 +64,7 @@ final class NewerValues {
 
     /** Reads on to the present end. A record of an open transaction counts. */
     void catchUp() throws IOException, InterruptedException {
-        LogBounds log = leaders.cluster.bounds(List.of(partition)).get(0);
+        LogBounds log = leaders.cluster().bounds(List.of(partition)).get(0);
         long stable = Math.max(next, log.stable());
         reader.forEach(partition, next, stable, IsolationLevel.READ_COMMITTED, this::onRecord);
         reader.forEach(partition, stable, log.highWatermark(), IsolationLevel.READ_UNCOMMITTED, this::onRecord);
@@ -88,7 +92,7 @@ final class NewerValues {
         } else if (offset != null) {
             newest.put(key, Math.max(offset, record.offset()));
         }
-        leaders.cluster.retries().console().progress("Looking for newer values in " + partition.topicPartition());
+        leaders.console().progress("Looking for newer values in " + partition.topicPartition());
     }
 
     private static UUID hashOf(RawRecord record) {

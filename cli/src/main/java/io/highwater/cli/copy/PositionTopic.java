@@ -3,8 +3,12 @@ package io.highwater.cli.copy;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.highwater.cli.client.InternalTopics;
-import io.highwater.cli.records.TimestampRule;
-import io.highwater.cli.restore.TargetTopic;
+import io.highwater.cli.transfer.BatchReader;
+import io.highwater.cli.transfer.ClusterAccess;
+import io.highwater.cli.transfer.Leaders;
+import io.highwater.cli.transfer.RawRecord;
+import io.highwater.cli.transfer.TargetRules;
+import io.highwater.cli.transfer.TargetTopic;
 import io.highwater.scheduling.Clock;
 import io.highwater.text.Phrases;
 import java.io.IOException;
@@ -27,8 +31,8 @@ import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one job has written, as entries in a compacted topic of the cluster that it writes to. A consumer group would
- * expire, and count as lagging until then. An entry has named lists of numbers, one on each line; later releases must
+ * What a {@code redrive} has written, or a {@code copy} of 0.10, as entries in a compacted topic of the cluster that it writes to.
+ * An entry has named lists of numbers, one on each line; later releases must
  * read them. For one thread.
  */
 final class PositionTopic {
@@ -39,11 +43,10 @@ final class PositionTopic {
     /** Each run reads the whole topic, and compaction leaves the newest segment alone. */
     private static final int SEGMENT_BYTES = 4 << 20;
 
-    private static final TargetRules RULES =
-            new TargetRules(SEGMENT_BYTES, "producer", true, new TimestampRule(true, -1, 0, 0, false));
+    private static final TargetRules RULES = TargetRules.taking(SEGMENT_BYTES);
 
     private final Leaders leaders;
-    private final StepWriter writer;
+    private final RecordSender sender;
     private final String job;
     private final boolean isAllowed;
     private @Nullable TopicIdPartition partition;
@@ -64,18 +67,17 @@ final class PositionTopic {
     private PositionTopic(String prefix, Leaders leaders, boolean isAllowed) {
         this.isAllowed = isAllowed;
         this.leaders = leaders;
-        this.writer = new StepWriter(leaders);
+        this.sender = new RecordSender(leaders, unused -> RULES);
         this.job = prefix;
     }
 
     /** Why this login cannot keep a position; empty if it can. */
     static Optional<String> refusal(Leaders leaders) throws IOException, InterruptedException {
-        TargetTopic topic = leaders.cluster.topic(NAME);
-        List<String> missing = topic.missingRights(
-                List.of(AclOperation.READ, AclOperation.WRITE, AclOperation.DESCRIBE_CONFIGS), leaders.brokers);
-        if (missing.isEmpty() && topic.find().isEmpty()) {
+        List<String> missing =
+                leaders.missingRights(NAME, AclOperation.READ, AclOperation.WRITE, AclOperation.DESCRIBE_CONFIGS);
+        if (missing.isEmpty() && leaders.cluster().topic(NAME).find().isEmpty()) {
             try {
-                var unused = leaders.cluster.possibleReplicas(NAME, 1, MAX_REPLICAS);
+                var unused = leaders.cluster().possibleReplicas(NAME, 1, MAX_REPLICAS);
             } catch (IOException e) {
                 if (!(e.getCause() instanceof AuthorizationException)) {
                     throw e;
@@ -88,33 +90,30 @@ final class PositionTopic {
                 : Optional.of("this login lacks " + Phrases.list(missing) + " on " + NAME);
     }
 
-    /** When a job has last written, with whatever options; 0 if it has not, or this login may not know. */
-    static long lastWriteMs(Leaders leaders, String job) throws IOException, InterruptedException {
-        List<AclOperation> rights = List.of(AclOperation.READ, AclOperation.DESCRIBE_CONFIGS);
-        PositionTopic all = new PositionTopic(
-                job + " ",
-                leaders,
-                leaders.cluster
-                        .topic(NAME)
-                        .missingRights(rights, leaders.brokers)
-                        .isEmpty());
-        return all.read().isEmpty() ? 0 : all.writtenAtMs;
+    /** It asks for no right on a topic that does not exist, because {@code why} reports each refusal. */
+    static boolean mayRead(Leaders leaders) throws IOException, InterruptedException {
+        return leaders.cluster().lists(NAME) && leaders.may(NAME, AclOperation.READ, AclOperation.DESCRIBE_CONFIGS);
+    }
+
+    /** Whether a job has an entry, with whatever options. False if this login may not know. */
+    static boolean hasJob(Leaders leaders, String job) throws IOException, InterruptedException {
+        return !new PositionTopic(job + " ", leaders, mayRead(leaders)).read().isEmpty();
     }
 
     /** The entries by their names. Creates nothing. */
     Map<String, Map<String, List<Long>>> read() throws IOException, InterruptedException {
         Optional<TopicDescription> found =
-                isAllowed ? leaders.cluster.topic(NAME).find() : Optional.empty();
+                isAllowed ? leaders.cluster().topic(NAME).find() : Optional.empty();
         if (found.isEmpty()) {
             return Map.of();
         }
-        Config settings = leaders.cluster.settings(NAME);
+        Config settings = leaders.settings(NAME).orElse(TargetRules.ASSUMED);
         if (!settings.get(TopicConfig.CLEANUP_POLICY_CONFIG).value().equals(TopicConfig.CLEANUP_POLICY_COMPACT)) {
             throw new IOException(NAME + " would forget what was written: set its cleanup.policy to compact");
         }
         partition = ClusterAccess.partitionsOf(found.get()).get(0);
         return readUpTo(
-                partition, leaders.cluster.bounds(List.of(partition)).get(0).highWatermark());
+                partition, leaders.cluster().bounds(List.of(partition)).get(0).highWatermark());
     }
 
     /** When the newest entry of {@link #read} was written. */
@@ -135,15 +134,15 @@ final class PositionTopic {
             numbers.forEach(number -> text.append(' ').append(number));
             text.append('\n');
         });
-        PartitionBatches batch = new PartitionBatches(RULES, 0);
-        batch.add(RawRecord.of(
-                0,
-                Clock.SYSTEM.wallMs(),
-                CompressionType.NONE,
-                UTF_8.encode(job + name),
-                entry.isEmpty() ? null : UTF_8.encode(text.toString())));
-        writer.write(Step.of(Map.of(target, batch)), null, unused -> {});
-        if (!readUpTo(target, writer.lastBaseOffset()).isEmpty()) {
+        long offset = sender.send(
+                target,
+                RawRecord.of(
+                        0,
+                        Clock.SYSTEM.wallMs(),
+                        CompressionType.NONE,
+                        UTF_8.encode(job + name),
+                        entry.isEmpty() ? null : UTF_8.encode(text.toString())));
+        if (!readUpTo(target, offset).isEmpty()) {
             throw new IOException(
                     "another run of this command has written meanwhile. When none is running, run it again");
         }
@@ -151,7 +150,7 @@ final class PositionTopic {
     }
 
     private TopicIdPartition create() throws IOException, InterruptedException {
-        TargetTopic topic = leaders.cluster.topic(NAME);
+        TargetTopic topic = leaders.cluster().topic(NAME);
         Map<String, String> settings = Map.of(
                 TopicConfig.CLEANUP_POLICY_CONFIG,
                 TopicConfig.CLEANUP_POLICY_COMPACT,
@@ -161,7 +160,7 @@ final class PositionTopic {
                 Integer.toString(SEGMENT_BYTES),
                 TopicConfig.MAX_MESSAGE_BYTES_CONFIG,
                 Integer.toString(SEGMENT_BYTES));
-        topic.create(1, leaders.cluster.possibleReplicas(NAME, 1, MAX_REPLICAS), settings, false);
+        topic.create(1, leaders.cluster().possibleReplicas(NAME, 1, MAX_REPLICAS), settings, false);
         return ClusterAccess.partitionsOf(topic.await(1)).get(0);
     }
 

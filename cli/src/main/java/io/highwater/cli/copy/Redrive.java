@@ -1,6 +1,11 @@
 package io.highwater.cli.copy;
 
 import io.highwater.cli.backup.BackupConsole;
+import io.highwater.cli.transfer.BatchReader;
+import io.highwater.cli.transfer.ClusterAccess;
+import io.highwater.cli.transfer.Leaders;
+import io.highwater.cli.transfer.LogBounds;
+import io.highwater.cli.transfer.RawRecord;
 import io.highwater.scheduling.Clock;
 import java.io.IOException;
 import java.util.HashMap;
@@ -30,8 +35,8 @@ public final class Redrive {
 
     /** Returns the exit code. */
     public int run(boolean isDryRun) throws IOException, InterruptedException {
-        try (Leaders leaders = new Leaders(cluster)) {
-            cluster.topic(request.topic()).checkRights("read", List.of(AclOperation.READ), leaders.brokers);
+        try (Leaders leaders = new Leaders(cluster, CopyRun.CLIENT_ID)) {
+            leaders.checkRights("read", request.topic(), AclOperation.READ);
             TopicDescription topic = cluster.existing(request.topic());
             Optional<String> refusal = PositionTopic.refusal(leaders);
             if (refusal.isPresent() && !request.isAgain()) {
@@ -58,13 +63,14 @@ public final class Redrive {
             }
             steps.repeat(null);
             send(letters, records, steps);
+            steps.confirm();
             if (request.wantsAll() && !isDryRun) {
                 sent.forgetUnused();
             }
         }
         List<String> lines = report.lines(isDryRun);
         console.result(lines, lines);
-        return report.isComplete() ? 0 : TopicCopy.INCOMPLETE;
+        return report.shortfalls.exitCode();
     }
 
     private void removeUnreadable(NavigableMap<Place, DeadLetter> letters, DeadLetterScan scan, RedriveSteps steps)

@@ -1,5 +1,6 @@
 package io.highwater.cli.copy;
 
+import io.highwater.cli.client.Shortfalls;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
@@ -27,12 +28,7 @@ final class RedriveReport {
 
     private final SortedSet<Place> replacedNewer = new TreeSet<>();
 
-    private final SortedSet<Place> unread = new TreeSet<>();
-
-    /** The letters of a partition are behind an open transaction from there on. */
-    void onUnread(Place from) {
-        unread.add(from);
-    }
+    final Shortfalls shortfalls = new Shortfalls();
 
     void onReplacedNewer(Place original) {
         replacedNewer.add(original);
@@ -42,39 +38,37 @@ final class RedriveReport {
         unsent.computeIfAbsent(reason, unused -> new TreeSet<>()).add(original);
     }
 
-    boolean isComplete() {
-        return unsent.isEmpty() && replacedNewer.isEmpty() && unread.isEmpty() && (letters > 0 || foreign == 0);
-    }
-
+    /** Completes the {@link #shortfalls}. */
     List<String> lines(boolean isDryRun) {
         List<String> lines = new ArrayList<>();
         lines.add((isDryRun ? "Would send " : "Sent ") + sent + " records back to their partitions.");
         add(lines, sentCopies, "Of these, copies from letters, with the present time");
-        add(lines, replacedNewer.size(), "Of these, originals that have replaced a value written at that moment");
-        addPlaces(lines, replacedNewer);
         add(lines, sentBefore, "Letters whose originals an earlier run has sent");
         add(lines, repeated, "Letters that repeat another one");
         add(lines, filtered, "Letters that the options leave out");
         add(lines, foreign, "Records that are no dead letters");
         if (letters == 0 && foreign > 0) {
-            lines.add("No record names its original as a letter of a share group, Spring, Connect or Streams does.");
+            shortfalls.add(
+                    "No record names its original as a letter of a share group, Spring, Connect or Streams does.");
         }
-        unread.forEach(
-                from -> lines.add(from.partition().topicPartition() + " is read up to an open transaction at offset "
-                        + from.offset() + ". When that has ended, the same command reads the rest."));
-        unsent.forEach((reason, places) -> {
-            lines.add("Not sent: " + places.size() + " originals are " + reason.reason + ".");
-            addPlaces(lines, places);
-        });
+        if (!replacedNewer.isEmpty()) {
+            addShortfall(
+                    "Sent, but " + replacedNewer.size() + " originals have replaced a value written at that moment.",
+                    replacedNewer);
+        }
+        unsent.forEach((reason, places) ->
+                addShortfall("Not sent: " + places.size() + " originals are " + reason.reason + ".", places));
+        lines.addAll(shortfalls.sentences());
         add(lines, unusedCopies, "Letters with a copy of a gone record's key and value, which --use-copies sends");
         return lines;
     }
 
-    private static void addPlaces(List<String> lines, SortedSet<Place> places) {
+    private void addShortfall(String sentence, SortedSet<Place> places) {
+        shortfalls.add(sentence);
         Map<TopicPartition, List<Long>> offsets = new LinkedHashMap<>();
         places.forEach(each -> offsets.computeIfAbsent(each.partition().topicPartition(), same -> new ArrayList<>())
                 .add(each.offset()));
-        offsets.forEach((partition, all) -> lines.add("  " + partition + ", offsets " + ranges(all)));
+        offsets.forEach((partition, all) -> shortfalls.add("  " + partition + ", offsets " + ranges(all)));
     }
 
     private static void add(List<String> lines, long count, String what) {

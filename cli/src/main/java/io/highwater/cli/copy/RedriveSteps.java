@@ -2,6 +2,11 @@ package io.highwater.cli.copy;
 
 import io.highwater.cli.backup.BackupConsole;
 import io.highwater.cli.records.TimestampRule;
+import io.highwater.cli.transfer.BatchReader;
+import io.highwater.cli.transfer.Leaders;
+import io.highwater.cli.transfer.RawRecord;
+import io.highwater.cli.transfer.Step;
+import io.highwater.cli.transfer.TargetRules;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -28,7 +33,7 @@ final class RedriveSteps {
 
     private final Leaders leaders;
     private final BatchReader reader;
-    private final StepWriter writer;
+    private final RecordSender sender;
     private final SentOriginals sent;
     private final RedriveReport report;
     private final boolean isForced;
@@ -50,7 +55,7 @@ final class RedriveSteps {
     RedriveSteps(Leaders leaders, SentOriginals sent, RedriveReport report, boolean isForced, boolean isDryRun) {
         this.leaders = leaders;
         this.reader = new BatchReader(leaders);
-        this.writer = new StepWriter(leaders);
+        this.sender = new RecordSender(leaders, this::rulesOf);
         this.sent = sent;
         this.report = report;
         this.isForced = isForced;
@@ -60,9 +65,7 @@ final class RedriveSteps {
     /** Fails if this login could not write the topic. Comes before its records. */
     void prepare(String topic) throws IOException, InterruptedException {
         if (!rules.containsKey(topic)) {
-            leaders.cluster
-                    .topic(topic)
-                    .checkRights("redrive into", List.of(AclOperation.READ, AclOperation.WRITE), leaders.brokers);
+            leaders.checkRights("redrive into", topic, AclOperation.READ, AclOperation.WRITE);
             Optional<Config> settings = leaders.settings(topic);
             if (settings.isEmpty() && !isForced) {
                 throw new IOException(
@@ -117,16 +120,8 @@ final class RedriveSteps {
     void flush() throws IOException, InterruptedException {
         Map<TopicIdPartition, NewerValues> compacted = isForced ? Map.of() : followCompacted();
         remove(compacted, NewerValues::isOutdated).forEach(original -> report.onUnsent(original, Unsent.OUTDATED));
-        Map<TopicIdPartition, PartitionBatches> packed = new HashMap<>();
-        for (var each : records.entrySet()) {
-            packed.computeIfAbsent(
-                            each.getKey().partition(),
-                            partition -> new PartitionBatches(rulesOf(partition), Step.MAX_BYTES))
-                    .add(each.getValue());
-        }
         if (!records.isEmpty() && !isDryRun) {
-            sent.write(
-                    writer, hasCopies ? Step.of(packed).withTimeOfRun() : Step.of(packed), records.keySet(), earlier);
+            sent.write(sender, records, hasCopies, earlier);
             earlier = null;
         }
         report.sent += records.size();
@@ -135,11 +130,16 @@ final class RedriveSteps {
         bytes = 0;
     }
 
+    /** After the last step. */
+    void confirm() throws IOException, InterruptedException {
+        sender.confirm();
+    }
+
     /** The first reading can take long, so the callers read on from there. */
     private Map<TopicIdPartition, NewerValues> followCompacted() throws IOException, InterruptedException {
         Set<Long> own = earlier == null
-                ? Set.of(writer.producerId())
-                : Set.of(writer.producerId(), earlier.intent().producerId());
+                ? Set.of(sender.producerId)
+                : Set.of(sender.producerId, earlier.intent().producerId());
         Map<TopicIdPartition, NewerValues> compacted = new HashMap<>();
         for (Place first : records.keySet()) {
             TopicIdPartition partition = first.partition();
@@ -188,6 +188,6 @@ final class RedriveSteps {
     }
 
     private BackupConsole console() {
-        return leaders.cluster.retries().console();
+        return leaders.console();
     }
 }

@@ -1,5 +1,8 @@
 package io.highwater.cli.copy;
 
+import io.highwater.cli.transfer.BatchReader;
+import io.highwater.cli.transfer.RawRecord;
+import io.highwater.cli.transfer.SourceBatch;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -33,7 +36,11 @@ final class ScatteredRecords {
             TopicIdPartition partition = first.partition();
             Place near = new Place(partition, first.offset() + NEAR_OFFSETS);
             int maxBytes = places.subSet(first, false, near, true).isEmpty() ? 1 : NEAR_BYTES;
-            BatchReader.Chunk chunk = reader.fetch(partition, first.offset(), maxBytes, IsolationLevel.READ_COMMITTED);
+            BatchReader.Chunk chunk = reader.fetch(
+                    partition,
+                    new BatchReader.Range(first.offset(), Long.MAX_VALUE),
+                    maxBytes,
+                    IsolationLevel.READ_COMMITTED);
             Place end = new Place(partition, chunk.next());
             Deque<Place> wanted = new ArrayDeque<>(places.subSet(first, end));
             for (SourceBatch batch : chunk.batches()) {

@@ -1,13 +1,15 @@
 package io.highwater.cli.copy;
 
+import io.highwater.cli.transfer.Leaders;
+import io.highwater.cli.transfer.RawRecord;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.TopicIdPartition;
@@ -63,17 +65,26 @@ final class SentOriginals {
         return interrupted;
     }
 
-    void write(StepWriter writer, Step step, Collection<Place> originals, @Nullable Interrupted earlier)
+    void write(
+            RecordSender sender,
+            SortedMap<Place, RawRecord> originals,
+            boolean hasTimeOfRun,
+            @Nullable Interrupted earlier)
             throws IOException, InterruptedException {
         String name = earlier == null ? Uuid.randomUuid().toString() : earlier.name();
         Map<String, List<Long>> entry = new TreeMap<>();
-        for (Place each : originals) {
+        Map<TopicIdPartition, List<RawRecord>> records = new HashMap<>();
+        for (Place each : originals.keySet()) {
+            records.computeIfAbsent(each.partition(), same -> new ArrayList<>()).add(originals.get(each));
             String field = each.topic() + ":" + each.partition().topicId() + ":"
                     + each.partition().partition();
             entry.computeIfAbsent(field, same -> new ArrayList<>()).add(each.offset());
         }
-        writer.write(
-                step, earlier == null ? null : earlier.intent(), intent -> positions.put(name, intent.addedTo(entry)));
+        sender.send(
+                records,
+                hasTimeOfRun,
+                earlier == null ? null : earlier.intent(),
+                intent -> positions.put(name, intent.addedTo(entry)));
         positions.put(name, entry);
     }
 

@@ -1,8 +1,8 @@
 /**
- * {@code copy} and {@code redrive}, as clients of Highwater or Kafka. Both move records in a series of {@link
- * io.highwater.cli.copy.Step}s. Before a step is written, the {@link io.highwater.cli.copy.PositionTopic}
- * gets what it consists of, with its producer id and sequence numbers. The run after a killed one builds that step
- * again and sends it as the same producer, so the leaders drop the batches that they already have.
+ * {@code copy}, {@code cutover} and {@code redrive}, as clients of Highwater or Kafka. A {@link
+ * io.highwater.cli.copy.CopySession} opens each topic from the target's log and its {@link io.highwater.cli.copy.Mark}s, and
+ * stops where these and the source disagree. Its {@link io.highwater.cli.copy.Pump} then moves the records. After any
+ * failure, a new session begins in the same way, so a run keeps nothing that a kill could lose.
  */
 @NullMarked
 package io.highwater.cli.copy;

@@ -3,6 +3,8 @@ package io.highwater.cli.restore;
 import io.highwater.broker.backup.store.Extent;
 import io.highwater.broker.backup.store.LogIndex;
 import io.highwater.broker.backup.store.LostRange;
+import io.highwater.cli.transfer.RawRecord;
+import io.highwater.cli.transfer.SourceBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -13,8 +15,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MutableRecordBatch;
@@ -63,11 +65,16 @@ final class CommittedRecords {
     }
 
     interface RecordVisitor {
-        void visit(Record record, CompressionType codec) throws IOException, InterruptedException;
+        void visit(RawRecord record) throws IOException, InterruptedException;
+    }
+
+    interface CommittedVisitor {
+        /** @param isWanted accepts those of its records that come back */
+        void visit(SourceBatch batch, Predicate<RawRecord> isWanted) throws IOException, InterruptedException;
     }
 
     private interface BatchVisitor {
-        void visit(RecordBatch batch, int transaction) throws IOException, InterruptedException;
+        void visit(MutableRecordBatch batch, int transaction) throws IOException, InterruptedException;
     }
 
     /** @param untilMs the latest time of a transaction's commit, and the latest timestamp of any other record */
@@ -151,13 +158,14 @@ final class CommittedRecords {
     }
 
     /** Returns how many records of the batch come back, if its transaction is committed. */
-    private long measure(RecordBatch batch, int transaction, BufferSupplier buffers) {
+    private long measure(MutableRecordBatch batch, int transaction, BufferSupplier buffers) {
         long wanted = 0;
-        try (CloseableIterator<Record> records = onHeap(batch).skipKeyValueIterator(buffers)) {
+        try (CloseableIterator<Record> records =
+                ((MutableRecordBatch) SourceBatch.copyOf(batch).header()).skipKeyValueIterator(buffers)) {
             while (records.hasNext()) {
                 Record record = records.next();
                 largestRecordBytes = Math.max(largestRecordBytes, record.sizeInBytes());
-                wanted += isWanted(record, transaction) ? 1 : 0;
+                wanted += isWanted(record.offset(), record.timestamp(), transaction) ? 1 : 0;
             }
         }
         return wanted;
@@ -168,8 +176,8 @@ final class CommittedRecords {
         return records.hasNext() && ControlRecordType.parse(records.next().key()) == ControlRecordType.COMMIT;
     }
 
-    private boolean isWanted(Record record, int transaction) {
-        return record.offset() >= log.startOffset() && (transaction != NO_TRANSACTION || record.timestamp() <= untilMs);
+    private boolean isWanted(long offset, long timestampMs, int transaction) {
+        return offset >= log.startOffset() && (transaction != NO_TRANSACTION || timestampMs <= untilMs);
     }
 
     /** How many records {@link #forEach} visits. After {@link #check}. */
@@ -185,20 +193,25 @@ final class CommittedRecords {
     /** After {@link #check}. */
     void forEach(PieceReader store, RecordVisitor visitor) throws IOException, InterruptedException {
         try (BufferSupplier buffers = BufferSupplier.create()) {
-            walk(store, (batch, transaction) -> {
-                if (batch.isControlBatch() || (transaction != NO_TRANSACTION && !committed.get(transaction))) {
-                    return;
-                }
-                try (CloseableIterator<Record> records = onHeap(batch).streamingIterator(buffers)) {
-                    while (records.hasNext()) {
-                        Record record = records.next();
-                        if (isWanted(record, transaction)) {
-                            visitor.visit(record, batch.compressionType());
-                        }
+            forEachBatch(store, (batch, isWanted) -> {
+                for (RawRecord record : batch.records(buffers)) {
+                    if (isWanted.test(record)) {
+                        visitor.visit(record);
                     }
                 }
             });
         }
+    }
+
+    /** After {@link #check}. Each batch has bytes of its own. */
+    void forEachBatch(PieceReader store, CommittedVisitor visitor) throws IOException, InterruptedException {
+        walk(store, (batch, transaction) -> {
+            if (!batch.isControlBatch() && (transaction == NO_TRANSACTION || committed.get(transaction))) {
+                visitor.visit(
+                        SourceBatch.copyOf(batch),
+                        record -> isWanted(record.offset(), record.timestamp(), transaction));
+            }
+        });
     }
 
     LogIndex.Log log() {
@@ -217,7 +230,7 @@ final class CommittedRecords {
                 openByProducer.clear(); // the piece may have had their abort markers
                 continue;
             }
-            for (RecordBatch batch :
+            for (MutableRecordBatch batch :
                     MemoryRecords.readableRecords(store.read(piece.bytes())).batches()) {
                 Integer transaction = batch.isTransactional() ? openByProducer.get(batch.producerId()) : null;
                 if (batch.isControlBatch()) {
@@ -230,12 +243,5 @@ final class CommittedRecords {
                 visitor.visit(batch, transaction == null ? NO_TRANSACTION : transaction);
             }
         }
-    }
-
-    /** Kafka's builder copies a value from a direct buffer byte by byte. */
-    private static MutableRecordBatch onHeap(RecordBatch batch) {
-        ByteBuffer copy = ByteBuffer.allocate(batch.sizeInBytes());
-        batch.writeTo(copy);
-        return MemoryRecords.readableRecords(copy.flip()).batchIterator().next();
     }
 }

@@ -1,9 +1,12 @@
 package io.highwater.cli.restore;
 
 import io.highwater.broker.boot.Reason;
+import io.highwater.cli.transfer.ClusterRetries;
+import io.highwater.cli.transfer.RawRecord;
 import io.highwater.coordination.group.StoredOffset;
 import io.highwater.text.Phrases;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.PriorityQueue;
@@ -21,7 +24,6 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.UnknownMemberIdException;
 import org.apache.kafka.common.internals.Topic;
-import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.utils.Utils;
 
 /** The offsets of the groups to move: reads them from the backup, translates them, and commits them. Any thread. */
@@ -62,6 +64,14 @@ final class GroupMoves {
             }
         }
 
+        /** If the records keep their offsets, so do the groups. */
+        void keepUpTo(long endOffset) {
+            while (!ahead.isEmpty()) {
+                long offset = ahead.element().getValue().offset();
+                onRecord(offset, Math.min(offset, endOffset));
+            }
+        }
+
         void onEnd(long endOffset) {
             onRecord(Long.MAX_VALUE, endOffset);
         }
@@ -88,8 +98,9 @@ final class GroupMoves {
      *
      * @param topicIds in the backup, by the names of the topics to restore
      */
-    void replay(Record record, Map<String, String> topicIds) {
-        StoredOffset commit = record.hasKey() ? StoredOffset.parse(record.key(), record.value()) : null;
+    void replay(RawRecord record, Map<String, String> topicIds) {
+        ByteBuffer key = record.key();
+        StoredOffset commit = key == null ? null : StoredOffset.parse(key, record.value());
         if (commit == null
                 || !groups.contains(commit.group())
                 || !topicIds.containsKey(commit.partition().topic())) {

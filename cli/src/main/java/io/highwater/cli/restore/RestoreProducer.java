@@ -16,20 +16,21 @@ final class RestoreProducer {
     private RestoreProducer() {}
 
     /** A hash of all that decides which records a partition gets. */
-    static long idOf(String backupId, String topicId, long untilMs, List<LostRange> skipped, List<Integer> joined) {
+    static long idOf(
+            String backupId,
+            String topicId,
+            long untilMs,
+            List<LostRange> skipped,
+            List<Integer> joined,
+            boolean keepsOffsets) {
         String choice = backupId + " " + topicId + " " + untilMs + " "
                 + skipped.stream().map(range -> range.from() + "-" + range.to()).toList()
-                + (joined.isEmpty() ? "" : " " + joined);
+                + (joined.isEmpty() ? "" : " " + joined) + (keepsOffsets ? " placed" : "");
         UUID hash = UUID.nameUUIDFromBytes(choice.getBytes(StandardCharsets.UTF_8));
         return FIRST_ID | (hash.getLeastSignificantBits() & (FIRST_ID - 1));
     }
 
     static boolean isRestore(long producerId) {
         return producerId >= FIRST_ID;
-    }
-
-    /** A restored record has its offset as its sequence number. Any other record before it would shift the offset. */
-    static int sequenceOf(long offset) {
-        return (int) (offset & Integer.MAX_VALUE);
     }
 }

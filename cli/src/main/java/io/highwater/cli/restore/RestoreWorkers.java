@@ -4,8 +4,8 @@ import io.highwater.broker.backup.store.BackupStore;
 import io.highwater.broker.backup.store.Extent;
 import io.highwater.broker.boot.Reason;
 import io.highwater.cli.backup.BackupConsole;
-import io.highwater.cli.client.BrokerConnections;
-import io.highwater.cli.client.ClusterConnection;
+import io.highwater.cli.transfer.ClusterAccess;
+import io.highwater.cli.transfer.Leaders;
 import io.highwater.scheduling.ThreadPool;
 import io.highwater.text.Phrases;
 import java.io.IOException;
@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Works on a few partitions at once, and prints the progress. The first failure stops all. */
 final class RestoreWorkers implements AutoCloseable {
+    static final String CLIENT_ID = "highwater-restore";
+
     private static final int THREADS = 4;
 
     private final ExecutorService pool = new ThreadPool("highwater-restore", THREADS, THREADS);
@@ -40,14 +42,14 @@ final class RestoreWorkers implements AutoCloseable {
     }
 
     /** What one thread uses for all its partitions. */
-    record Worker(BrokerConnections brokers, CommittedRecords.PieceReader store) {}
+    record Worker(Leaders leaders, CommittedRecords.PieceReader store) {}
 
-    RestoreWorkers(BackupStore store, ClusterConnection connection, BackupConsole console) {
+    RestoreWorkers(BackupStore store, ClusterAccess cluster, BackupConsole console) {
         this.store = store;
         this.console = console;
         for (int i = 0; i < THREADS; i++) {
             ByteBuffer buffer = ByteBuffer.allocateDirect(BackupStore.OBJECT_BYTES);
-            workers.add(new Worker(connection.brokers("highwater-restore"), piece -> read(piece, buffer)));
+            workers.add(new Worker(new Leaders(cluster, CLIENT_ID), piece -> read(piece, buffer)));
         }
     }
 
@@ -92,6 +94,6 @@ final class RestoreWorkers implements AutoCloseable {
     @Override
     public void close() {
         pool.shutdownNow();
-        workers.forEach(worker -> worker.brokers.close());
+        workers.forEach(worker -> worker.leaders.close());
     }
 }

@@ -92,14 +92,15 @@ final class StoredLogs {
                 : new CommittedRecords(new LogIndex.Log("", partition.partition(), 0, 0, 0, List.of()), List.of(), 0);
     }
 
-    long producerIdOf(TopicPartition partition) {
+    long producerIdOf(TopicPartition partition, boolean keepsOffsets) {
         CommittedRecords records = of(partition);
         return RestoreProducer.idOf(
-                backup.manifest().id(), records.log().topicId(), request.untilMs(), records.lost(), records.joined());
-    }
-
-    boolean isProducerOf(TopicPartition partition, long producerId) {
-        return producerId == producerIdOf(partition);
+                backup.manifest().id(),
+                records.log().topicId(),
+                request.untilMs(),
+                records.lost(),
+                records.joined(),
+                keepsOffsets);
     }
 
     long sizeBytes(String topic) {

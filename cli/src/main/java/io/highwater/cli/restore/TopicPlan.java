@@ -4,6 +4,7 @@ import io.highwater.broker.backup.store.BackupCatalog;
 import io.highwater.broker.backup.store.Suspension;
 import io.highwater.broker.backup.store.TopicRestoreMark;
 import io.highwater.cli.backup.restore.RestorePlan;
+import io.highwater.cli.transfer.BatchSizes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param presentPartitions 0 if the cluster has no topic of that name
  * @param mark null if the cluster's policy refuses it
  * @param largestRecordBytes before compression; 0 until the backup is read
+ * @param keepsOffsets false until the backup is read
  */
 record TopicPlan(
         BackupCatalog.Topic source,
@@ -33,7 +35,8 @@ record TopicPlan(
         int replicas,
         int presentPartitions,
         @Nullable TopicRestoreMark mark,
-        int largestRecordBytes) {
+        int largestRecordBytes,
+        boolean keepsOffsets) {
     private static final int MIN_BATCH_BYTES = 1 << 10;
     private static final int MAX_BATCH_BYTES = 512 << 10;
 
@@ -57,15 +60,19 @@ record TopicPlan(
                 false,
                 suspended,
                 backup.catalog().fileSettings().inheritedBy(source.settings()));
-        return new TopicPlan(source, name, replicas, presentPartitions, mark, 0);
+        return new TopicPlan(source, name, replicas, presentPartitions, mark, 0, false);
     }
 
     TopicPlan withoutMark() {
-        return new TopicPlan(source, name, replicas, presentPartitions, null, largestRecordBytes);
+        return new TopicPlan(source, name, replicas, presentPartitions, null, largestRecordBytes, keepsOffsets);
     }
 
     TopicPlan withLargestRecord(int bytes) {
-        return new TopicPlan(source, name, replicas, presentPartitions, mark, bytes);
+        return new TopicPlan(source, name, replicas, presentPartitions, mark, bytes, keepsOffsets);
+    }
+
+    TopicPlan keepingOffsets(boolean keeps) {
+        return new TopicPlan(source, name, replicas, presentPartitions, mark, largestRecordBytes, keeps);
     }
 
     boolean exists() {
@@ -93,18 +100,22 @@ record TopicPlan(
         return own == 0 ? MAX_BATCH_BYTES : Math.max(MIN_BATCH_BYTES, Math.min(MAX_BATCH_BYTES, fitting));
     }
 
+    /** While the records are written. */
+    int maxBatchBytes() {
+        return (int) Math.min(
+                Integer.MAX_VALUE, Math.max(ownLimit(), BatchSizes.needed(Math.max(batchBytes(), largestRecordBytes))));
+    }
+
     /**
      * With these, a leader takes each record as it is, and deletes none. The topic's own settings, or its brokers', may
      * be stricter than those under which its old records were written.
      */
     Map<String, String> neededForWrites() {
-        long content = Math.max(batchBytes(), largestRecordBytes);
-        long limit = Math.max(ownLimit(), BatchSizes.needed(content));
         return Map.of(
                 TopicConfig.CLEANUP_POLICY_CONFIG, TopicConfig.CLEANUP_POLICY_DELETE,
                 TopicConfig.RETENTION_MS_CONFIG, Suspension.UNLIMITED,
                 TopicConfig.RETENTION_BYTES_CONFIG, Suspension.UNLIMITED,
-                TopicConfig.MAX_MESSAGE_BYTES_CONFIG, Long.toString(Math.min(Integer.MAX_VALUE, limit)),
+                TopicConfig.MAX_MESSAGE_BYTES_CONFIG, Integer.toString(maxBatchBytes()),
                 TopicConfig.MESSAGE_TIMESTAMP_TYPE_CONFIG, TimestampType.CREATE_TIME.name,
                 TopicConfig.MESSAGE_TIMESTAMP_BEFORE_MAX_MS_CONFIG, Long.toString(Long.MAX_VALUE),
                 TopicConfig.MESSAGE_TIMESTAMP_AFTER_MAX_MS_CONFIG, Long.toString(Long.MAX_VALUE));

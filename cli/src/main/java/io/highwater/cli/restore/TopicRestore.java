@@ -7,9 +7,14 @@ import io.highwater.broker.backup.store.BackupStore;
 import io.highwater.broker.backup.store.UnfinishedTopics;
 import io.highwater.cli.backup.BackupConsole;
 import io.highwater.cli.client.ClusterConnection;
+import io.highwater.cli.transfer.ClusterAccess;
+import io.highwater.cli.transfer.ClusterRetries;
+import io.highwater.cli.transfer.Lane;
+import io.highwater.cli.transfer.Leaders;
+import io.highwater.cli.transfer.TargetTopic;
+import io.highwater.storage.log.MoveState;
 import io.highwater.text.Phrases;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -18,12 +23,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BiPredicate;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.TopicDescription;
-import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.PolicyViolationException;
 
@@ -32,27 +33,29 @@ import org.apache.kafka.common.errors.PolicyViolationException;
  * after the other, and moves the groups. Each partition shows how far it has got, and the topic's mark what is left to do.
  */
 public final class TopicRestore implements AutoCloseable {
-    private static final List<AclOperation> NEEDED_RIGHTS =
-            List.of(AclOperation.READ, AclOperation.WRITE, AclOperation.ALTER_CONFIGS);
-
     private final BackupStore store;
     private final TopicRestoreRequest request;
     private final BackupConsole console;
-    private final Admin admin;
-    private final ClusterRetries retries;
+    private final ClusterAccess cluster;
+    private final Leaders leaders;
     private final RestoreWorkers workers;
     private final GroupMoves groups;
 
     /** Reads nothing yet. */
     public TopicRestore(
-            BackupStore store, ClusterConnection connection, TopicRestoreRequest request, BackupConsole console) {
+            BackupStore store,
+            ClusterConnection connection,
+            String clusterId,
+            TopicRestoreRequest request,
+            BackupConsole console) {
         this.store = store;
         this.request = request;
         this.console = console;
-        admin = connection.admin();
-        retries = new ClusterRetries(request.maxWait(), console);
-        workers = new RestoreWorkers(store, connection, console);
-        groups = new GroupMoves(request.groups(), admin, retries);
+        cluster = new ClusterAccess(
+                connection, clusterId, connection.admin(), new ClusterRetries(request.maxWait(), console));
+        leaders = new Leaders(cluster, RestoreWorkers.CLIENT_ID);
+        workers = new RestoreWorkers(store, cluster, console);
+        groups = new GroupMoves(request.groups(), cluster.admin(), cluster.retries());
     }
 
     /** Returns the exit code. */
@@ -68,7 +71,8 @@ public final class TopicRestore implements AutoCloseable {
     @Override
     public void close() {
         workers.close();
-        admin.close(Duration.ZERO);
+        leaders.close();
+        cluster.close();
     }
 
     private int restoreFrom(ChosenBackup backup, boolean isDryRun) throws IOException, InterruptedException {
@@ -81,7 +85,7 @@ public final class TopicRestore implements AutoCloseable {
         StoredLogs logs = new StoredLogs(store, backup, request, groups.logsIn(backup), findCorruption(backup));
         readGroups(backup, plans, logs);
         logs.checkTopics(workers);
-        long presentCount = 0;
+        boolean hasBegun = false;
         for (int i = 0; i < plans.size(); i++) {
             TopicPlan early = plans.get(i);
             TopicPlan plan = early.withLargestRecord(
@@ -89,18 +93,22 @@ public final class TopicRestore implements AutoCloseable {
             if (!plan.neededForWrites().equals(early.neededForWrites())) {
                 validate(plan);
             }
+            PresentRecords present = plan.exists() ? PresentRecords.read(plan, leaders) : PresentRecords.NONE;
+            plan = plan.keepingOffsets(present.last().isEmpty() ? mayPlace(plan) : present.arePlaced(plan, logs));
+            present.checkOwn(plan, logs);
             plans.set(i, plan);
-            presentCount += plan.exists() ? checkRecords(plan, logs::isProducerOf) : 0;
+            hasBegun |= !present.last().isEmpty();
         }
         TopicRestoreReport report = new TopicRestoreReport(console, backup, request, plans, logs);
-        report.plan(presentCount);
+        report.plan(hasBegun);
         if (isDryRun) {
             return 0;
         }
         Map<String, Long> counts = new TreeMap<>();
         for (TopicPlan plan : plans) {
             try {
-                counts.put(plan.name(), restore(plan, logs));
+                restore(plan, logs);
+                counts.put(plan.name(), logs.count(plan.source().name()));
             } catch (IOException e) {
                 report.unfinished(plan);
                 throw e;
@@ -138,12 +146,10 @@ public final class TopicRestore implements AutoCloseable {
                 : target.possibleReplicas(source.partitions().size(), TopicPlan.replicasOf(source));
         int partitions = present.map(topic -> topic.partitions().size()).orElse(0);
         TopicPlan plan = TopicPlan.of(backup, source, target.name(), replicas, partitions);
-        workers.forEach(
-                List.of(target),
-                size -> "looking at " + target.name(),
-                (topic, worker) -> topic.checkRights("restore into", NEEDED_RIGHTS, worker.brokers()));
+        leaders.checkRights(
+                "restore into", target.name(), AclOperation.READ, AclOperation.WRITE, AclOperation.ALTER_CONFIGS);
         if (plan.exists()) {
-            checkRecords(plan, (partition, producerId) -> RestoreProducer.isRestore(producerId));
+            var unused = PresentRecords.read(plan, leaders);
             if (partitions < plan.partitions()) {
                 target.growTo(plan.partitions(), true);
             }
@@ -193,78 +199,69 @@ public final class TopicRestore implements AutoCloseable {
                 groups.logsIn(backup),
                 size -> size + " of the groups' offsets read",
                 (partition, worker) ->
-                        logs.of(partition).forEach(worker.store(), (record, codec) -> groups.replay(record, topicIds)));
+                        logs.of(partition).forEach(worker.store(), record -> groups.replay(record, topicIds)));
         groups.checkAllHaveOffsets();
     }
 
-    /** Fails unless all records of the topic are from a restore, and returns their number. */
-    private long checkRecords(TopicPlan plan, BiPredicate<TopicPartition, Long> isOwnProducer)
-            throws IOException, InterruptedException {
-        TargetTopic target = target(plan.name());
-        TopicDescription topic = target.await(1);
-        int partitions = topic.partitions().size();
-        if (partitions > plan.partitions()) {
-            throw new IOException(plan.name() + " has " + partitions + " partitions, and " + plan.partitions()
-                    + " in the backup. " + TargetTopic.ALTERNATIVES);
-        }
-        AtomicLong count = new AtomicLong();
-        workers.forEach(
-                plan.sourcePartitions().subList(0, partitions),
-                size -> "looking at the partitions of " + plan.name(),
-                (source, worker) -> count.addAndGet(
-                        partition(plan, topic, source, worker).restoredCount(id -> isOwnProducer.test(source, id))));
-        return count.get();
+    /** A whole topic keeps its offsets, if the cluster and the login allow that. */
+    private boolean mayPlace(TopicPlan plan) throws IOException, InterruptedException {
+        return request.until() == null && leaders.may(plan.name(), AclOperation.ALTER) && leaders.takePlacedBatches();
     }
 
-    /** Returns the number of its records. */
-    private long restore(TopicPlan plan, StoredLogs logs) throws IOException, InterruptedException {
+    private void restore(TopicPlan plan, StoredLogs logs) throws IOException, InterruptedException {
         TargetTopic target = target(plan.name());
         if (!plan.exists()) {
             target.create(plan.partitions(), plan.replicas(), plan.settingsWhileWriting(), false);
         }
-        checkRecords(plan, logs::isProducerOf); // a client may have created it since the plan
+        PresentRecords.read(plan, leaders).checkOwn(plan, logs); // a client may have created it since the plan
         target.configure(plan.settingsWhileWriting(), Set.of(), false);
         if (target.await(1).partitions().size() < plan.partitions()) {
             target.growTo(plan.partitions(), false);
         }
-        TopicDescription topic = target.await(plan.partitions());
+        List<TopicIdPartition> partitions = ClusterAccess.partitionsOf(target.await(plan.partitions()));
+        leaders.call("change the settings of " + plan.name(), () -> {
+            try {
+                return leaders.checkSettings(Map.of(plan.name(), plan.neededForWrites()));
+            } catch (IOException e) {
+                target.configure(plan.settingsWhileWriting(), Set.of(), false); // a second run may just have ended
+                throw e;
+            }
+        });
         String all = Phrases.size(logs.sizeBytes(plan.source().name()));
-        Map<TopicPartition, Long> counts = new ConcurrentHashMap<>();
         workers.forEach(
                 plan.sourcePartitions(),
                 size -> plan.name() + ": " + size + " of " + all + " restored",
                 (source, worker) -> {
-                    TargetPartition partition = partition(plan, topic, source, worker);
-                    PartitionCopy copy = new PartitionCopy(partition, logs.producerIdOf(source), plan.batchBytes());
-                    GroupMoves.Translation offsets =
-                            groups.translation(source, new TopicPartition(plan.name(), source.partition()));
-                    logs.of(source).forEach(worker.store(), (record, codec) -> {
-                        offsets.onRecord(record.offset(), copy.nextOffset());
-                        copy.add(record, codec);
-                    });
-                    copy.flush();
-                    offsets.onEnd(copy.nextOffset());
-                    counts.put(source, copy.nextOffset());
+                    TopicIdPartition partition = partitions.get(source.partition());
+                    Lane lane = new Lane(
+                            partition,
+                            logs.producerIdOf(source, plan.keepsOffsets()),
+                            plan.keepsOffsets() ? Lane.Kind.PLACED : Lane.Kind.ALONE,
+                            MoveState.NONE,
+                            Lane.Place.behind(0));
+                    PartitionCopy copy = new PartitionCopy(lane, worker.leaders(), plan);
+                    GroupMoves.Translation offsets = groups.translation(source, partition.topicPartition());
+                    if (plan.keepsOffsets()) {
+                        copy.writeWithOffsets(logs.of(source), worker.store(), offsets);
+                    } else {
+                        copy.writeWithNewOffsets(logs.of(source), worker.store(), offsets);
+                    }
                 });
-        workers.forEach(
-                counts.entrySet(),
-                size -> "looking at the partitions of " + plan.name(),
-                (count, worker) -> partition(plan, topic, count.getKey(), worker)
-                        .checkNoneIsRepeated(count.getValue(), logs.producerIdOf(count.getKey())));
+        if (plan.keepsOffsets() && leaders.may(plan.name(), AclOperation.DELETE)) {
+            Map<TopicIdPartition, Long> starts = new HashMap<>();
+            // A log without records keeps its empty batch, by which another run recognises it.
+            plan.sourcePartitions().stream()
+                    .filter(source -> logs.of(source).count() > 0)
+                    .forEach(source -> starts.put(
+                            partitions.get(source.partition()),
+                            logs.of(source).log().startOffset()));
+            starts.values().removeIf(start -> start == 0);
+            cluster.startAt(starts);
+        }
         target.configure(plan.markedSettings(request.groups().isEmpty()), plan.temporaryNames(), false);
-        return counts.values().stream().mapToLong(Long::longValue).sum();
-    }
-
-    private TargetPartition partition(
-            TopicPlan plan, TopicDescription topic, TopicPartition source, RestoreWorkers.Worker worker) {
-        int index = source.partition();
-        return new TargetPartition(
-                new TopicPartition(plan.name(), index),
-                new RemoteLeader(target(plan.name()), topic, index, plan.neededForWrites(), worker.brokers()),
-                retries::call);
     }
 
     private TargetTopic target(String name) {
-        return new TargetTopic(name, admin, retries);
+        return cluster.topic(name);
     }
 }

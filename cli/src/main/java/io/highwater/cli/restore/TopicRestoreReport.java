@@ -38,8 +38,8 @@ record TopicRestoreReport(
             List<LostRange> lost,
             List<String> retentionCommands) {}
 
-    /** @param presentCount the records that earlier runs have written */
-    void plan(long presentCount) {
+    /** @param hasBegun whether an earlier run has written records */
+    void plan(boolean hasBegun) {
         Manifest manifest = backup.manifest();
         List<String> lines = new ArrayList<>();
         lines.add("The backup %s has cluster %s as it was at %s."
@@ -66,7 +66,7 @@ record TopicRestoreReport(
                             plan.settingsAfterwards()));
             lines.add("Records of " + source + " that come back: " + logs.count(source));
         }
-        List<String> notes = notes(presentCount);
+        List<String> notes = notes(hasBegun);
         lines.addAll(notes);
         console.result(
                 Map.of("plan", new Plan(BackupConsole.fieldsOf(manifest), topics, request.groups(), notes)), lines);
@@ -108,7 +108,7 @@ record TopicRestoreReport(
                 lines);
     }
 
-    private List<String> notes(long presentCount) {
+    private List<String> notes(boolean hasBegun) {
         List<String> notes = new ArrayList<>();
         for (TopicPlan plan : plans) {
             if (plan.exists()) {
@@ -125,12 +125,18 @@ record TopicRestoreReport(
                         + " of the original.");
             }
         }
-        if (presentCount > 0) {
-            notes.add("An earlier run has written " + presentCount + " records, which are not written again.");
+        if (hasBegun) {
+            notes.add("An earlier run has written some records, which are not written again.");
         }
-        notes.add(
-                "Committed records keep their partitions, order, keys, values, headers and timestamps. Offsets begin at 0"
-                        + " and have no gaps, so offsets that are stored outside the cluster may not fit.");
+        notes.add("Committed records keep their partitions, order, keys, values, headers and timestamps.");
+        for (TopicPlan plan : plans) {
+            notes.add(
+                    plan.keepsOffsets()
+                            ? plan.name() + " keeps its offsets."
+                            : "The offsets of " + plan.name()
+                                    + " begin at 0 and have no gaps, so offsets that are stored outside the cluster may not fit."
+                                    + " To keep them, a restore needs Highwater 0.11 or later, Alter on the topic, and no --until.");
+        }
         notes.add(
                 "Not restored: records after the backup, aborted and open transactions, topic ids, the placement of replicas,"
                         + " ACLs, and the state of share groups. Settings that a topic took from its brokers now come from this cluster.");

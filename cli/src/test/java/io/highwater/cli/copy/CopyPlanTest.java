@@ -15,9 +15,8 @@ class CopyPlanTest {
             throws IOException {
         TimeRange earlier = new TimeRange(10, 20);
         TimeRange asked = new TimeRange(fromMs, untilMs);
-        var request = new CopyRequest("a", "b", null, null, Long.MAX_VALUE, asked, false, "", false, false);
-        var interrupted = new CopyPosition(
-                earlier, 1, List.of(), List.of(), new Intent(1, 2, List.of()), 0, -1, LogMarks.NONE, LogMarks.NONE, 0);
+        var request = new CopyRequest("a", "b", null, null, Long.MAX_VALUE, asked, false, "", false, false, false);
+        var interrupted = new CopyPosition(earlier, false, Map.of());
 
         CopyPlan plan = CopyPlan.of(request, List.of(), Map.of(), interrupted);
 

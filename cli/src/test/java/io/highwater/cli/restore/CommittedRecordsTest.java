@@ -78,7 +78,7 @@ class CommittedRecordsTest {
                 new CommittedRecords(new LogIndex.Log("", 0, start, batches.size(), 0, pieces), lost, untilMs);
         List<Integer> offsets = new ArrayList<>();
         records.check(store, new SplitTransactions());
-        records.forEach(store, (record, codec) -> offsets.add((int) record.offset()));
+        records.forEach(store, record -> offsets.add((int) record.offset()));
         assertThat(records.count()).isEqualTo(offsets.size());
         return offsets;
     }

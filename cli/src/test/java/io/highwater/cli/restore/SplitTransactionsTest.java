@@ -107,8 +107,7 @@ class SplitTransactionsTest {
             all.get(partition)
                     .forEach(
                             readerOf(logs.get(partition)),
-                            (record, codec) ->
-                                    restored.add(prefix + record.value().get()));
+                            record -> restored.add(prefix + record.value().get()));
         }
         assertThat(all.stream().mapToLong(CommittedRecords::count).sum()).isEqualTo(restored.size());
         return restored;

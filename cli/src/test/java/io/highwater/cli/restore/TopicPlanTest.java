@@ -39,7 +39,7 @@ class TopicPlanTest {
 
     private static int limitOf(Map<String, String> own, int largestRecordBytes) {
         BackupCatalog.Topic source = new BackupCatalog.Topic("orders", "id", own, List.of());
-        return Integer.parseInt(new TopicPlan(source, "orders", 1, 0, null, largestRecordBytes)
+        return Integer.parseInt(new TopicPlan(source, "orders", 1, 0, null, largestRecordBytes, false)
                 .settingsWhileWriting()
                 .getOrDefault("max.message.bytes", "0"));
     }

@@ -44,6 +44,7 @@ import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -543,8 +544,8 @@ class DeletedTopicIT {
     /** SIGKILL, for a process of its own. */
     private static void killBeforeWrite(List<String> words, int number) throws Exception {
         Path output = root.resolve("killed.log");
-        try (SteppedCommand command = new SteppedCommand(
-                words, Map.of("io.highwater.cli.restore.TargetPartition", Set.of("write")), output)) {
+        try (SteppedCommand command =
+                new SteppedCommand(words, Map.of("io.highwater.cli.transfer.LaneWriter", Set.of("write")), output)) {
             for (int i = 0; i < number; i++) {
                 assertThat(command.step()).as("%s", Files.readString(output)).isTrue();
             }
@@ -568,6 +569,13 @@ class DeletedTopicIT {
                 .as(name)
                 .isNotEmpty()
                 .isEqualTo(contentOf(deleted.recordsOf(topic)));
+        if (program == Program.HIGHWATER) {
+            assertThat(Clients.readAll(serversOf(program), name).stream()
+                            .map(each -> each.partition() + "@" + each.offset()))
+                    .containsExactlyInAnyOrderElementsOf(deleted.recordsOf(topic)
+                            .map(each -> each.partition() + "@" + each.offset())
+                            .toList());
+        }
     }
 
     private static void assertGroupsGoOn(Program program, String topic) throws Exception {
@@ -577,7 +585,13 @@ class DeletedTopicIT {
         for (var group : deleted.groupOffsets.entrySet()) {
             OffsetAndMetadata now = committed(program, group.getKey(), topic);
             assertThat(now.metadata()).isEqualTo("was " + group.getValue());
-            assertThat(now.offset()).isBetween(0L, (long) restored.size());
+            TopicPartition first = new TopicPartition(topic, 0);
+            long end = adminOf(program)
+                    .listOffsets(Map.of(first, OffsetSpec.latest()))
+                    .partitionResult(first)
+                    .get()
+                    .offset();
+            assertThat(now.offset()).isBetween(0L, end);
             assertThat(contentOf(restored.stream().filter(each -> each.offset() >= now.offset())))
                     .as("what %s has yet to read of %s", group.getKey(), topic)
                     .isEqualTo(contentOf(deleted.recordsOf(topic)
