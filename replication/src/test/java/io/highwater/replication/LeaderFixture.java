@@ -56,6 +56,12 @@ abstract class LeaderFixture {
         final Set<Integer> silent = new HashSet<>();
         final Map<Integer, Long> epochs = new HashMap<>(Map.of(1, 11L, 2, 22L, 3, 33L));
         boolean isCutOff;
+        boolean isStopping;
+
+        @Override
+        public boolean isStopping() {
+            return isStopping;
+        }
 
         @Override
         public boolean isSilent(int brokerId) {

@@ -82,6 +82,19 @@ class NewReplicasTest extends LeaderFixture {
         assertThat(leader.removableBelow(nowMs)).as("a copy that stands still").isEqualTo(Long.MAX_VALUE);
     }
 
+    @Test
+    void compactionDoesNotWaitForAFollowerThatIsInSync() {
+        LeaderReplica leader = leaderWith(List.of(1, 2), List.of());
+        leader.onAppended(10, nowMs);
+
+        fetch(leader, 2, 3);
+        fetch(leader, 3, 2);
+        assertThat(leader.removableBelow(nowMs)).isEqualTo(2);
+        brokers.inactive.add(3);
+
+        assertThat(leader.removableBelow(nowMs)).isEqualTo(Long.MAX_VALUE);
+    }
+
     private LeaderReplica leaderWith(List<Integer> inSync, List<Integer> eligible) {
         return new LeaderReplica(
                 1,

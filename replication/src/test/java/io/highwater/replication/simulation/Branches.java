@@ -8,6 +8,7 @@ import com.sun.source.tree.CompilationUnitTree;
 import com.sun.source.tree.ConditionalExpressionTree;
 import com.sun.source.tree.ExpressionTree;
 import com.sun.source.tree.IfTree;
+import com.sun.source.tree.MethodTree;
 import com.sun.source.tree.ParenthesizedTree;
 import com.sun.source.tree.StatementTree;
 import com.sun.source.tree.ThrowTree;
@@ -30,7 +31,7 @@ import java.util.TreeMap;
 final class Branches {
     private static final String CALL = ReachedBranches.class.getName();
 
-    /** Class, line and text of each branch; a condition has two branches. */
+    /** Class, line, method and text of each branch; a condition has two branches. */
     private final List<String> names = new ArrayList<>();
 
     /** Changed source by the simple name of its class. */
@@ -59,6 +60,8 @@ final class Branches {
         /** Text to insert, by its position in the source. */
         private final TreeMap<Long, String> inserted = new TreeMap<>();
 
+        private String method = "";
+
         Probing(String className) {
             this.className = className;
             this.source = ChangedClasses.source(className);
@@ -76,6 +79,12 @@ final class Branches {
             StringBuilder text = new StringBuilder(source);
             inserted.descendingMap().forEach((at, what) -> text.insert(at.intValue(), what));
             return text.toString();
+        }
+
+        @Override
+        public Void visitMethod(MethodTree tree, Void unused) {
+            method = tree.getName().toString();
+            return super.visitMethod(tree, null);
         }
 
         @Override
@@ -141,7 +150,7 @@ final class Branches {
         }
 
         private String name(Tree tree, String what) {
-            return className + ":" + unit.getLineMap().getLineNumber(start(tree)) + " " + what;
+            return className + ":" + unit.getLineMap().getLineNumber(start(tree)) + " " + method + ": " + what;
         }
 
         private long start(Tree tree) {

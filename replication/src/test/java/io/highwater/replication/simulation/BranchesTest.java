@@ -22,6 +22,8 @@ class BranchesTest {
 
     private static final String LINKS = "no broker here judges its links; see BrokenLinksTest and LeaderReplicaTest";
 
+    private static final String COMPACTION = "no log here is compacted; see NewReplicasTest";
+
     /** Branches that the simulation cannot reach, and why. */
     private static final Map<String, String> UNREACHABLE = Map.ofEntries(
             entry(
@@ -53,7 +55,15 @@ class BranchesTest {
             entry("!isStale(asked, log) is true", TIERED),
             entry("!isStale(asked, log) is false", TIERED),
             entry("remoteEndOffset > log.logEndOffset() is true", TIERED),
-            entry("remoteEndOffset > log.logEndOffset() is false", TIERED));
+            entry("remoteEndOffset > log.logEndOffset() is false", TIERED),
+            entry("isEstablished: follower != null is false", "a replica that is being added is assigned"));
+
+    /** Methods that the simulation never calls, and why. */
+    private static final Map<String, String> NOT_CALLED = Map.of(
+            "holdsAcknowledgements",
+                    "acks=1 is answered at once here; see HeldAcknowledgementsTest and the simulation of links",
+            "removableBelow", COMPACTION,
+            "isAwaitedByCompaction", COMPACTION);
 
     @Test
     @SuppressWarnings("unchecked")
@@ -73,6 +83,8 @@ class BranchesTest {
         List<String> missing = branches.names();
         for (long seed = 0; seed < SEEDS && !missing.isEmpty(); seed++) {
             assertThat(trial.apply(seed)).isEmpty();
+            // Only these add replicas to a partition that has fewer than its minimum.
+            assertThat(trial.apply(Simulation.NARROW_SEEDS + seed)).isEmpty();
             missing = missing(branches, reached.get());
         }
 
@@ -83,7 +95,9 @@ class BranchesTest {
         List<String> missing = new ArrayList<>();
         for (int branch = 0; branch < branches.names().size(); branch++) {
             String name = branches.names().get(branch);
-            if (!reached.contains(branch) && UNREACHABLE.keySet().stream().noneMatch(name::endsWith)) {
+            if (!reached.contains(branch)
+                    && UNREACHABLE.keySet().stream().noneMatch(name::endsWith)
+                    && NOT_CALLED.keySet().stream().noneMatch(method -> name.contains(" " + method + ": "))) {
                 missing.add(name);
             }
         }
