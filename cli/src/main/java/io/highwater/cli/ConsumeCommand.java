@@ -54,7 +54,8 @@ final class ConsumeCommand extends RecordsCommand {
                 "consume",
                 "TOPIC",
                 "print the committed records of a topic, up to its present end",
-                "0 if it is done, 1 if not, 130 if a signal interrupts it");
+                "0 if it is done, 1 if not, 3 if records are held back by an open transaction, were deleted or lost, or"
+                        + " could not be decoded, 130 if a signal interrupts it");
         var unused = flag("-C", "").alias("-C", "-e", "-q", "-u", "--read-committed"); // what it does anyway
         pointer("use --count for the first records, or --last", "-n", "--num");
         pointer("use --group; it does not join the group, and --from or --offset resets its offsets", "-g", "-G");

@@ -72,6 +72,11 @@ class DecodedRecordsIT {
                 .containsExactly(
                         "highwater: the value at offset 1 of orders-0 cannot be decoded: the schema registry has no schema id 9",
                         "highwater: 2 records were printed without being decoded");
+        assertThat(run.exitCode()).isEqualTo(3);
+        assertThat(run("consume", "orders", "--count", "1", "--schema-registry", registry.url())
+                        .exitCode())
+                .isZero();
+        assertThat(run("consume", "orders").exitCode()).isZero();
         assertThat(run("consume", "orders", "--schema-registry", registry.url(), "--set", "bearer.auth.scope=x")
                         .err())
                 .contains("bearer.auth.scope is not supported");

@@ -345,6 +345,7 @@ class ProduceConsumeIT {
 
         assertThat(run.out()).isEqualTo("b\n");
         assertThat(run.err()).contains("has no offset 0: going on at 1");
+        assertThat(run.exitCode()).isZero();
     }
 
     @Test
@@ -362,9 +363,114 @@ class ProduceConsumeIT {
             CommandRun run = run("consume TOPIC --group TOPIC", "");
 
             assertThat(run.out()).isEqualTo("a\n");
-            assertThat(run.err()).contains("open transaction at offset 3");
-            assertThat(run.exitCode()).isZero();
+            assertThat(run.err()).contains("open transaction at offset 3", "read_uncommitted");
+            assertThat(run.exitCode()).isEqualTo(3);
         }
+    }
+
+    @ParameterizedTest
+    @Tag("portable")
+    @CsvSource({
+        "--count 2, 3",
+        "--count 1, 0",
+        "--from end, 0",
+        "--offset 3, 0",
+        "--group TOPIC --until 1000000000000, 0",
+        "--set isolation.level=read_uncommitted, 0"
+    })
+    void anOpenTransactionCountsOnlyIfItHoldsBackWhatWasAskedFor(String options, int exitCode) throws Exception {
+        run("produce TOPIC", "a");
+        try (var producer = withOpenTransaction()) {
+            run("produce TOPIC", "behind");
+
+            assertThat(run("consume TOPIC " + options, "").exitCode()).isEqualTo(exitCode);
+            producer.abortTransaction();
+        }
+    }
+
+    @Test
+    @Tag("portable")
+    @EnabledOnOs(OS.LINUX)
+    void aPipeWithoutAReaderDoesNotMissWhatATransactionHoldsBack() throws Exception {
+        run("produce TOPIC", "a");
+        List<String> command =
+                ShortLivedJvm.command(System.getProperty("java.class.path"), HighwaterMain.class.getName());
+        command.addAll(List.of("consume", topic, "--bootstrap-server", servers));
+        try (var producer = withOpenTransaction()) {
+            Process process = new ProcessBuilder(command).start();
+            try {
+                process.getInputStream().close();
+
+                assertThat(process.waitFor()).isZero();
+            } finally {
+                process.destroyForcibly();
+            }
+            producer.abortTransaction();
+        }
+    }
+
+    @Test
+    @Tag("portable")
+    void itWaitsForTheTransactionsOfAHealthyProducer() throws Exception {
+        try (var producer = withOpenTransaction()) {
+            run("produce TOPIC", "behind");
+            var reading = OwnThread.supply(() -> run("consume TOPIC", ""));
+
+            Awaitility.await().pollInterval(Duration.ofMillis(100)).until(() -> {
+                producer.commitTransaction();
+                producer.beginTransaction();
+                producer.send(new ProducerRecord<>(topic, "next".getBytes(UTF_8)))
+                        .get();
+                return reading.isDone();
+            });
+
+            assertThat(reading.get().out()).contains("behind");
+            assertThat(reading.get().err()).isEmpty();
+            assertThat(reading.get().exitCode()).isZero();
+        }
+    }
+
+    @Test
+    @Tag("portable")
+    void recordsThatWereDeletedBeforeAGroupHasReadThemAreMissed() throws Exception {
+        run("produce TOPIC", "a\nb\nc");
+        consume(" --group TOPIC --count 1");
+        deleteBefore(2);
+
+        CommandRun run = run("consume TOPIC --group TOPIC", "");
+
+        assertThat(run.out()).isEqualTo("c\n");
+        assertThat(run.err()).containsOnlyOnce("has no offset 1: going on at 2");
+        assertThat(run.exitCode()).isEqualTo(3);
+        assertThat(consume(" --group TOPIC")).isEmpty();
+    }
+
+    /** Each fetch brings one batch, and the command is held in its first output. */
+    @Test
+    @Tag("portable")
+    void recordsThatAreDeletedWhileItReadsAreMissed() throws Exception {
+        List.of("a", "b", "c", "d", "e").forEach(value -> run("produce TOPIC", value));
+        CompletableFuture<Void> printing = new CompletableFuture<>();
+        CompletableFuture<Void> deleted = new CompletableFuture<>();
+        ByteArrayOutputStream out = new ByteArrayOutputStream() {
+            @Override
+            public void flush() {
+                if (size() > 0) {
+                    printing.complete(null);
+                    deleted.join();
+                }
+            }
+        };
+        var reading = OwnThread.supply(
+                () -> run("consume TOPIC --set max.partition.fetch.bytes=1", InputStream.nullInputStream(), out));
+        printing.get();
+
+        deleteBefore(4);
+        deleted.complete(null);
+
+        assertThat(reading.get().err()).containsOnlyOnce("going on at 4");
+        assertThat(reading.get().exitCode()).isEqualTo(3);
+        assertThat(out.toString(UTF_8)).endsWith("e\n").doesNotContain("d");
     }
 
     @Test
@@ -502,6 +608,8 @@ class ProduceConsumeIT {
             CommandRun ofGroup = run("consume TOPIC --group TOPIC", "");
             assertThat(ofGroup.out()).isEqualTo("new\nnewer\n");
             assertThat(ofGroup.err()).contains("has lost records before offset 2: going on at 1");
+            assertThat(ofGroup.exitCode()).isEqualTo(3);
+            assertThat(following.get().exitCode()).isZero();
         }
     }
 
@@ -835,6 +943,20 @@ class ProduceConsumeIT {
     private static void assertFails(CommandRun run, String... causes) {
         assertThat(run.err()).contains(causes).hasLineCount(1);
         assertThat(run.exitCode()).isOne();
+    }
+
+    private KafkaProducer<byte[], byte[]> withOpenTransaction() throws Exception {
+        var producer = producer(Map.of("transactional.id", topic));
+        producer.initTransactions();
+        producer.beginTransaction();
+        producer.send(new ProducerRecord<>(topic, "open".getBytes(UTF_8))).get();
+        return producer;
+    }
+
+    private void deleteBefore(long offset) throws Exception {
+        admin.deleteRecords(Map.of(new TopicPartition(topic, 0), RecordsToDelete.beforeOffset(offset)))
+                .all()
+                .get();
     }
 
     /** The partition and the key of each record. */

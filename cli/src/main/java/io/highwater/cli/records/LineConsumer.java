@@ -3,6 +3,7 @@ package io.highwater.cli.records;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.highwater.broker.boot.StartRefusedException;
+import io.highwater.cli.client.Shortfalls;
 import io.highwater.text.Phrases;
 import java.io.BufferedOutputStream;
 import java.io.PrintStream;
@@ -40,6 +41,7 @@ public final class LineConsumer {
     private final @Nullable LineDecoder decoder;
     private final Shell shell;
     private final PrintStream out;
+    private final Shortfalls shortfalls = new Shortfalls();
     private long printed;
     private long bytes;
     private boolean hasNotedLoss;
@@ -70,7 +72,7 @@ public final class LineConsumer {
             consumer = new KafkaConsumer<>(settings(), new ByteArrayDeserializer(), new ByteArrayDeserializer());
             List<TopicPartition> partitions = topic.among(consumer.partitionsFor(topic.name()));
             admin = topic.cluster().admin();
-            TopicCursor cursor = new TopicCursor(consumer, admin, topic, range, shell);
+            TopicCursor cursor = new TopicCursor(consumer, admin, topic, range, shell, shortfalls);
             refuseActiveGroup(admin);
             cursor.begin(highWatermarks(admin, partitions));
             if (range.group() != null && !range.continuesGroup()) {
@@ -84,7 +86,7 @@ public final class LineConsumer {
             if (shell.out().checkError() && !shell.printsToPipe()) { // a pipe ends as after "| head"
                 throw new StartRefusedException("cannot write to standard output: it is closed, or its disk is full");
             }
-            return isInterrupted && !range.follows() ? Shell.INTERRUPTED : 0;
+            return exitCode(cursor);
         } catch (KafkaException | ExecutionException e) {
             throw topic.failure(e, "Read");
         } finally {
@@ -95,6 +97,25 @@ public final class LineConsumer {
                 admin.close(Duration.ZERO);
             }
         }
+    }
+
+    private int exitCode(TopicCursor cursor) {
+        if (range.follows()) {
+            return 0;
+        }
+        if (isInterrupted) {
+            return Shell.INTERRUPTED;
+        }
+        if (shell.out().checkError() || PipeWatch.hasNoReader()) {
+            return 0; // the reader has all that it wants
+        }
+        if (printed < range.maxRecords()) {
+            cursor.onEnd();
+        }
+        if (decoder != null) {
+            decoder.shortfall().ifPresent(shortfalls::add);
+        }
+        return shortfalls.exitCode();
     }
 
     private Map<String, Object> settings() {

@@ -10,6 +10,7 @@ import io.highwater.scheduling.Clock;
 import io.highwater.text.Phrases;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.KafkaException;
@@ -95,6 +96,14 @@ public final class LineDecoder implements AutoCloseable {
         return parts;
     }
 
+    /** Empty if all records with a schema were decoded. */
+    Optional<String> shortfall() {
+        return undecoded == 0
+                ? Optional.empty()
+                : Optional.of(undecoded + (undecoded == 1 ? " record was" : " records were")
+                        + " printed without being decoded");
+    }
+
     private void note(String name, @Nullable Decoded part, ConsumerRecord<?, ?> record) {
         if (part != null && part.failure() != null && noted.size() < MAX_NOTES && noted.add(part.failure())) {
             shell.note("the " + name + " at offset " + record.offset() + " of " + record.topic() + "-"
@@ -110,9 +119,6 @@ public final class LineDecoder implements AutoCloseable {
     @Override
     public void close() {
         registry.close();
-        if (undecoded > 0) {
-            shell.note(
-                    undecoded + (undecoded == 1 ? " record was" : " records were") + " printed without being decoded");
-        }
+        shortfall().ifPresent(shell::note);
     }
 }

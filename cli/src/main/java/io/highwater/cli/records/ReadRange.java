@@ -27,6 +27,11 @@ public record ReadRange(
         return group != null && offset == null && last == null && time == null;
     }
 
+    /** Whether it wants the records that are there when it begins, and then ends. */
+    boolean readsUpToEnd() {
+        return !follows && !Instant.MAX.equals(time);
+    }
+
     /**
      * Whether a record that was read is wanted. With {@code until}, both times count for each record, as in the live
      * view's search. Without it, {@code time} only chooses the first offset. So it does for a group, which would commit

@@ -1,6 +1,7 @@
 package io.highwater.cli.records;
 
 import io.highwater.broker.boot.StartRefusedException;
+import io.highwater.cli.client.Shortfalls;
 import io.highwater.scheduling.Clock;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -37,11 +38,20 @@ final class TopicCursor {
     /** The time between two checkpoints while records come. One for each poll would halve the throughput. */
     private static final Duration CHECKPOINT = Duration.ofMillis(100);
 
+    /** How long it waits for the transactions that are open when it begins. */
+    private static final Duration TRANSACTION_WAIT = Duration.ofSeconds(5);
+
+    private static final long TRANSACTION_POLL_MS = 50;
+
     private final KafkaConsumer<byte[], byte[]> consumer;
     private final Admin admin;
     private final ChosenTopic topic;
     private final ReadRange range;
     private final Shell shell;
+    private final Shortfalls shortfalls;
+
+    /** The high watermarks at the beginning, of the partitions in which records up to there are wanted. */
+    private final Map<TopicPartition, Long> wantedEnds = new HashMap<>();
 
     /** Exclusive; empty while it follows. */
     private final Map<TopicPartition, Long> ends = new HashMap<>();
@@ -55,18 +65,25 @@ final class TopicCursor {
     private @Nullable Uuid topicId;
     private long checkpointNanos;
 
-    TopicCursor(KafkaConsumer<byte[], byte[]> consumer, Admin admin, ChosenTopic topic, ReadRange range, Shell shell) {
+    TopicCursor(
+            KafkaConsumer<byte[], byte[]> consumer,
+            Admin admin,
+            ChosenTopic topic,
+            ReadRange range,
+            Shell shell,
+            Shortfalls shortfalls) {
         this.consumer = consumer;
         this.admin = admin;
         this.topic = topic;
         this.range = range;
         this.shell = shell;
+        this.shortfalls = shortfalls;
     }
 
-    void begin(Map<TopicPartition, Long> highWatermarks) {
+    void begin(Map<TopicPartition, Long> highWatermarks) throws InterruptedException {
         checkpoint();
         consumer.assign(highWatermarks.keySet());
-        Map<TopicPartition, Long> readable = consumer.endOffsets(highWatermarks.keySet());
+        Map<TopicPartition, Long> readable = settledEnds(highWatermarks);
         Map<TopicPartition, Long> starts = consumer.beginningOffsets(highWatermarks.keySet());
         Map<TopicPartition, OffsetAndMetadata> committed =
                 range.continuesGroup() ? consumer.committed(readable.keySet()) : Map.of();
@@ -81,16 +98,55 @@ final class TopicCursor {
             // A group commits this position. One outside the log would make its members skip or repeat records.
             long first = Math.max(Objects.requireNonNull(starts.get(partition)), Math.min(asked, last));
             if (first != asked) {
-                shell.note(partition + " has no offset " + asked + ": going on at " + first);
+                String jump = partition + " has no offset " + asked + ": going on at " + first;
+                if (stored == null) {
+                    shell.note(jump); // "--offset 0" is a common way to ask for all that is left
+                } else {
+                    onMissed(jump);
+                }
             }
             // With the leader epoch of a commit, the consumer notices that the log was truncated since.
             consumer.seek(partition, stored != null && first == asked ? stored : new OffsetAndMetadata(first));
-            if (end < last && !range.follows()) {
-                shell.note(partition + " is read up to an open transaction at offset " + end
-                        + "; --set isolation.level=read_uncommitted reads on");
+            long highWatermark = highWatermarks.getOrDefault(partition, end);
+            if (range.readsUpToEnd() && first < highWatermark) {
+                wantedEnds.put(partition, highWatermark);
             }
         });
         ends.putAll(range.follows() ? Map.of() : readable);
+    }
+
+    /** Waits until the readable ends have reached these offsets. So a transaction that begins later never counts. */
+    private Map<TopicPartition, Long> settledEnds(Map<TopicPartition, Long> highWatermarks)
+            throws InterruptedException {
+        long deadlineMs = Clock.SYSTEM.monotonicMs() + (range.readsUpToEnd() ? TRANSACTION_WAIT.toMillis() : 0);
+        while (true) {
+            Map<TopicPartition, Long> readable = consumer.endOffsets(highWatermarks.keySet());
+            boolean isSettled = highWatermarks.entrySet().stream()
+                    .allMatch(each -> readable.getOrDefault(each.getKey(), 0L) >= each.getValue());
+            if (isSettled || Clock.SYSTEM.monotonicMs() >= deadlineMs) {
+                return readable;
+            }
+            Clock.SYSTEM.sleep(TRANSACTION_POLL_MS);
+        }
+    }
+
+    /** All partitions are read to their ends. Names those that an open transaction has cut short. */
+    void onEnd() {
+        int noted = shortfalls.sentences().size();
+        wantedEnds.forEach((partition, wanted) -> shortfalls.onEnd(partition, endOf(partition), wanted));
+        List<String> sentences = shortfalls.sentences();
+        if (sentences.size() > noted) {
+            sentences.stream().skip(noted).forEach(shell::note);
+            shell.note("--set isolation.level=read_uncommitted reads on, and also prints aborted records");
+        }
+    }
+
+    /** Records are deleted or lost. A run that follows has no end, so it only says so. */
+    private void onMissed(String sentence) {
+        shell.note(sentence);
+        if (!range.follows()) {
+            shortfalls.add(sentence);
+        }
     }
 
     /** Reads ever further back, because an offset may hold no record. Between partitions, the timestamps decide. */
@@ -153,6 +209,7 @@ final class TopicCursor {
     /** Reads no further in this partition. Not while it follows. */
     void endAt(TopicPartition partition, long offset) {
         ends.put(partition, offset);
+        wantedEnds.remove(partition);
     }
 
     long endOf(TopicPartition partition) {
@@ -234,10 +291,12 @@ final class TopicCursor {
             long end = Objects.requireNonNull(readable.get(partition));
             long nearest =
                     Math.max(starts.getOrDefault(partition, 0L), Math.min(cut == null ? missing : cut.offset(), end));
-            shell.note(partition + (cut == null ? " has no offset " : " has lost records before offset ") + missing
+            onMissed(partition + (cut == null ? " has no offset " : " has lost records before offset ") + missing
                     + ": going on at " + nearest);
             consumer.seek(partition, nearest);
-            ends.computeIfPresent(partition, (same, former) -> Math.min(former, end));
+            if (end < endOf(partition) && ends.containsKey(partition)) {
+                endAt(partition, end);
+            }
         });
     }
 
