@@ -1,8 +1,10 @@
 package io.highwater.cli;
 
+import io.highwater.broker.boot.Reason;
 import io.highwater.broker.boot.StartRefusedException;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.observe.http.Json;
+import io.highwater.cli.client.Shortfalls;
 import io.highwater.cli.verify.ClusterVerifier;
 import io.highwater.cli.verify.DirectoryVerifier;
 import io.highwater.cli.verify.VerifyFinding;
@@ -15,7 +17,6 @@ import java.util.stream.Stream;
 /** {@code highwater verify}: checks stopped log directories, or compares the replicas of a running cluster. */
 final class VerifyCommand extends Command {
     private static final int FOUND = 1;
-    private static final int INCOMPLETE = 3;
 
     /** What {@code --json} prints. */
     record Report(long partitions, long bytes, List<VerifyFinding> findings, List<String> tieredTopics) {}
@@ -49,17 +50,20 @@ final class VerifyCommand extends Command {
     @Override
     int run() throws WrongUsageException, InterruptedException {
         VerifyProgress progress = new VerifyProgress(err);
+        Shortfalls shortfalls = new Shortfalls();
         List<VerifyFinding> findings;
         try {
             findings = find(progress);
         } catch (StartRefusedException e) {
             err.println("highwater: " + e.getMessage());
-            return INCOMPLETE;
+            shortfalls.add(Reason.of(e));
+            return shortfalls.exitCode();
         }
-        long unchecked = findings.stream()
+        List<VerifyFinding> unchecked = findings.stream()
                 .filter(each -> each.kind() == VerifyFinding.Kind.UNCHECKED)
-                .count();
-        long wrong = findings.size() - unchecked;
+                .toList();
+        unchecked.forEach(each -> shortfalls.add(each.where() + ": " + each.text()));
+        int wrong = findings.size() - unchecked.size();
         if (json.isGiven()) {
             out.println(
                     Json.write(new Report(progress.partitions(), progress.bytes(), findings, progress.tieredTopics())));
@@ -71,12 +75,9 @@ final class VerifyCommand extends Command {
             }
             out.printf(
                     "Partitions: %d, bytes read: %d, damaged or different: %d, unchecked: %d%n",
-                    progress.partitions(), progress.bytes(), wrong, unchecked);
+                    progress.partitions(), progress.bytes(), wrong, unchecked.size());
         }
-        if (wrong > 0) {
-            return FOUND;
-        }
-        return unchecked > 0 ? INCOMPLETE : 0;
+        return wrong > 0 ? FOUND : shortfalls.exitCode();
     }
 
     private List<VerifyFinding> find(VerifyProgress progress) throws WrongUsageException, InterruptedException {

@@ -5,9 +5,11 @@ import io.highwater.broker.boot.StartRefusedException;
 import io.highwater.broker.limits.memory.HeapBound;
 import io.highwater.cli.client.BrokerConnections;
 import io.highwater.cli.client.ClusterConnection;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
@@ -39,6 +41,7 @@ public record ClusterVerifier(ClusterConnection cluster, VerifyProgress progress
             Set<String> names = new TreeSet<>(admin.listTopics(new ListTopicsOptions().listInternal(true))
                     .names()
                     .get());
+            findings.addAll(new HiddenTopics(admin, cluster.servers()).beside(names));
             for (String name : names) {
                 try {
                     compareTopic(admin, connections, name, findings);
@@ -85,8 +88,34 @@ public record ClusterVerifier(ClusterConnection cluster, VerifyProgress progress
                 }
             }
             if (!replicas.isEmpty()) {
+                if (isTiered) {
+                    onlyInRemoteStore(partition, replicas).ifPresent(findings::add);
+                }
                 findings.addAll(new ReplicaComparison(replicas, compacted, MAX_KEYS).run(partition));
             }
         }
+    }
+
+    /** The offsets that none of these replicas has on its disk, and that the comparison therefore leaves out. */
+    private static Optional<VerifyFinding> onlyInRemoteStore(TopicPartition partition, List<ReplicaSource> replicas) {
+        long firstOffset = 0;
+        long endOffset = Long.MAX_VALUE;
+        try {
+            for (ReplicaSource replica : replicas) {
+                // In this order, retention between the two requests makes no gap.
+                endOffset = Math.min(endOffset, replica.localStartOffset());
+                firstOffset = Math.max(firstOffset, replica.logStartOffset());
+            }
+        } catch (IOException | KafkaException e) {
+            return Optional.of(VerifyFinding.unchecked(partition, "its remote offsets are not known: " + Reason.of(e)));
+        }
+        return firstOffset >= endOffset
+                ? Optional.empty()
+                : Optional.of(new VerifyFinding(
+                        VerifyFinding.Kind.UNCHECKED,
+                        partition.toString(),
+                        firstOffset,
+                        endOffset,
+                        "offsets " + firstOffset + " to " + (endOffset - 1) + " are only in the remote store"));
     }
 }

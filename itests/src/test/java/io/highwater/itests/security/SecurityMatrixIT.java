@@ -162,6 +162,46 @@ class SecurityMatrixIT {
         CommandRun finish = runAs("alice", store, "--finish");
         assertThat(finish.exitCode()).as("%s", finish).isZero();
         assertThat(finish.out()).contains("settings back: 1");
+        await().until(() -> !isWritten("copy"));
+        CommandRun again = runAs("alice", store, "--finish", "--topics=copy");
+        assertThat(again.exitCode()).as("%s", again).isZero();
+        assertThat(again.err()).contains("Nothing is left to finish for copy");
+    }
+
+    @Test
+    void verifySucceedsOnlyIfNoTopicCanBeHiddenFromItsLogin() throws Exception {
+        AclBinding all = allow("User:bob", ResourceType.TOPIC, "*", AclOperation.ALL);
+        AclBinding ofCluster = allow("User:bob", ResourceType.CLUSTER, "kafka-cluster", AclOperation.DESCRIBE);
+        AclBinding denial = new AclBinding(
+                new ResourcePattern(ResourceType.TOPIC, ORDERS, PatternType.LITERAL),
+                new AccessControlEntry("User:bob", "*", AclOperation.ALL, AclPermissionType.DENY));
+
+        CommandRun unsure = verifyAsBobWith(all, denial);
+        CommandRun hidden = verifyAsBobWith(all, denial, ofCluster);
+        CommandRun whole = verifyAsBobWith(all, ofCluster);
+
+        assertThat(unsure.out()).contains("needs Describe on the cluster", "unchecked: 1");
+        assertThat(unsure.exitCode()).isEqualTo(3);
+        assertThat(hidden.out()).contains("UNCHECKED orders: it is hidden", "unchecked: 1");
+        assertThat(hidden.exitCode()).isEqualTo(3);
+        assertThat(whole.exitCode()).as("%s", whole).isZero();
+    }
+
+    private static CommandRun verifyAsBobWith(AclBinding... acls) throws Exception {
+        Admin admin = cluster.admin();
+        List<AclBinding> added = List.of(acls);
+        admin.createAcls(added).all().get();
+        try {
+            await().until(() ->
+                    admin.describeAcls(AclBindingFilter.ANY).values().get().containsAll(added));
+            return CommandRun.of("verify", loginOf("bob"));
+        } finally {
+            admin.deleteAcls(added.stream().map(AclBinding::toFilter).toList())
+                    .all()
+                    .get();
+            await().until(() -> admin.describeAcls(AclBindingFilter.ANY).values().get().stream()
+                    .noneMatch(added::contains));
+        }
     }
 
     private static CommandRun restoreAs(String user, Path store) throws IOException {
@@ -183,6 +223,13 @@ class SecurityMatrixIT {
     }
 
     private static CommandRun runAs(String user, Path store, String... options) throws IOException {
+        return CommandRun.of(Stream.concat(
+                        Stream.of("restore", loginOf(user), "--set=highwater.backup.store=file:" + store),
+                        Stream.of(options))
+                .toArray(String[]::new));
+    }
+
+    private static String loginOf(String user) throws IOException {
         Properties settings = new Properties();
         settings.putAll(
                 new Access("SASL_SSL", "SCRAM-SHA-512", user, accesses.get(0).certificate(), Result.ALLOWED)
@@ -192,10 +239,7 @@ class SecurityMatrixIT {
         try (OutputStream out = Files.newOutputStream(file)) {
             settings.store(out, null);
         }
-        return CommandRun.of(Stream.concat(
-                        Stream.of("restore", "--command-config=" + file, "--set=highwater.backup.store=file:" + store),
-                        Stream.of(options))
-                .toArray(String[]::new));
+        return "--command-config=" + file;
     }
 
     private static void assertKcat(Predicate<Access> which) {

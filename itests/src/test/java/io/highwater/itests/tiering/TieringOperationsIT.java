@@ -76,7 +76,24 @@ class TieringOperationsIT {
             assertThat(Scrape.of(tiered.cluster().broker(1))
                             .value("kafka_server_brokertopicmetrics_remotefetchrequests_total"))
                     .isZero();
-            assertThat(run.out()).contains("not in the remote store: history", "different: 0, unchecked: 0");
+            assertThat(run.out())
+                    .contains(
+                            "not in the remote store: history",
+                            "UNCHECKED history-0: offsets 0 to",
+                            "different: 0, unchecked: 1");
+            assertThat(run.exitCode()).isEqualTo(3);
+        }
+    }
+
+    @Test
+    void verifyChecksAllOfATieredTopicThatIsStillOnDisk() throws Exception {
+        try (TieredCluster tiered = TieredCluster.start(directory, 1, Map.of())) {
+            tiered.cluster().createTopic("young", 1, 1, Map.of("remote.storage.enable", "true"));
+            Clients.writeNumbered(tiered.servers(), "young", 0, 1, Map.of());
+
+            CommandRun run = CommandRun.of("verify", "--bootstrap-server", tiered.servers());
+
+            assertThat(run.out()).contains("different: 0, unchecked: 0");
             assertThat(run.exitCode()).isZero();
         }
     }
