@@ -157,7 +157,10 @@ class SpellingsTest {
         backup expire                          | needs --keep
         backup expire --keep 0                          | from 1 on
         restore --broker-ids x                          | takes node ids
-        restore --finish --topics a                          | do not go together
+        restore --finish --topics a --all      | do not go together
+        restore --finish --topics a,           | has an empty name
+        restore --finish --dry-run             | do not go together
+        restore --all                          | --all needs --finish
         restore --bootstrap-server h:1                          | needs --topics or --finish
         restore --topics a --as b              | need --topics and --bootstrap-server
         restore --bootstrap-server h:1 --topics a,b --as c | needs a single topic

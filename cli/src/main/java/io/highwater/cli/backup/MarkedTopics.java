@@ -25,7 +25,9 @@ final class MarkedTopics {
     /** All that such a restore has left unfinished, whichever backup they come from. */
     final Set<String> names = new HashSet<>();
 
-    private final List<String> ofOtherBackups = new ArrayList<>();
+    /** Those of {@link #names} that are left alone, because the user has named another backup. */
+    final List<String> ofOtherBackups = new ArrayList<>();
+
     private final List<String> withoutRetention = new ArrayList<>();
 
     /** @param id only the topics from this backup; null for all */
@@ -37,12 +39,20 @@ final class MarkedTopics {
         return ready.isEmpty() && faults.isEmpty();
     }
 
+    /** The names of those that are ready or have a fault, sorted. */
+    List<String> unfinished() {
+        return names.stream()
+                .filter(name -> !ofOtherBackups.contains(name))
+                .sorted()
+                .toList();
+    }
+
     /** For a user who has found nothing to finish, and may wonder why. */
     List<String> hints() {
         List<String> hints = new ArrayList<>();
         if (!ofOtherBackups.isEmpty()) {
             hints.add("Unfinished, but restored from another backup: " + Phrases.list(ofOtherBackups)
-                    + ". Name no backup to finish all.");
+                    + ". Name no backup to finish them.");
         }
         if (!withoutRetention.isEmpty()) {
             hints.add("Retention is off for " + Phrases.list(withoutRetention) + ". If release 0.6 has restored such a"

@@ -47,6 +47,7 @@ public final class RestoreFinish {
     private static final ConfigResource ALL_BROKERS = new ConfigResource(ConfigResource.Type.BROKER, "");
 
     private final Admin admin;
+    private final FinishScope scope;
     private final BackupConsole console;
     private final Map<String, ShownSettings> present = new TreeMap<>();
     private final Set<String> denied = new TreeSet<>();
@@ -54,8 +55,9 @@ public final class RestoreFinish {
     private final Set<String> changed = new TreeSet<>();
     private final List<String> faults = new ArrayList<>();
 
-    private RestoreFinish(Admin admin, BackupConsole console) {
+    private RestoreFinish(Admin admin, FinishScope scope, BackupConsole console) {
         this.admin = admin;
+        this.scope = scope;
         this.console = console;
     }
 
@@ -69,45 +71,81 @@ public final class RestoreFinish {
         SuspendedSettings read(@Nullable String id) throws IOException;
     }
 
-    /**
-     * Changes the settings of the restored topics that the cluster still has.
-     *
-     * @param id of the backup that the user expects the cluster or the topics to come from; null for any
-     */
-    public static Result run(Admin admin, @Nullable String id, Fallback store, BackupConsole console)
+    /** Changes the settings of the restored topics that are meant, and that the cluster still has. */
+    public static Result run(Admin admin, FinishScope scope, Fallback store, BackupConsole console)
             throws IOException, ExecutionException, InterruptedException {
-        Collection<TopicListing> listed = admin.listTopics().listings().get();
-        RestoreFinish finish = new RestoreFinish(admin, console);
-        MarkedTopics marked =
-                finish.finishTopics(listed.stream().map(TopicListing::name).toList(), id);
-        Set<String> ids =
-                listed.stream().map(listing -> listing.topicId().toString()).collect(Collectors.toSet());
-        Config defaults;
-        try {
-            defaults = Objects.requireNonNull(
-                    admin.describeConfigs(List.of(ALL_BROKERS)).all().get().get(ALL_BROKERS));
-        } catch (ExecutionException e) {
-            if (marked.isEmpty() || !(e.getCause() instanceof ClusterAuthorizationException)) {
-                throw e;
-            }
-            console.note("This login has rights only on topics, so a restore of the whole cluster stays as it is.");
-            return finish.result();
-        }
-        finish.finishCluster(defaults, ids, marked, id, store);
-        return finish.result();
+        RestoreFinish finish = new RestoreFinish(admin, scope, console);
+        finish.run(store);
+        return new Result(
+                List.copyOf(finish.changed), finish.faults.stream().distinct().toList());
     }
 
-    private Result result() {
-        return new Result(List.copyOf(changed), faults);
+    private void run(Fallback store) throws IOException, ExecutionException, InterruptedException {
+        List<TopicListing> listed = admin.listTopics().listings().get().stream()
+                .filter(listing -> scope.includes(listing.name()))
+                .toList();
+        for (List<String> some :
+                batchesOf(listed.stream().map(TopicListing::name).toList())) {
+            present.putAll(ShownSettings.read(admin, some, denied));
+        }
+        MarkedTopics marked = new MarkedTopics(present, scope.id());
+        Config defaults = readDefaults(marked);
+        ConfigEntry mark = defaults == null ? null : defaults.get(RestoredCluster.UNFINISHED_SETTING);
+        String doubt = scope.doubt(marked.unfinished(), mark != null && scope.includesBackup(mark.value()));
+        if (doubt != null) {
+            faults.add(doubt);
+            faults.addAll(marked.faults);
+            return;
+        }
+        finishTopics(marked);
+        Set<String> ids =
+                listed.stream().map(listing -> listing.topicId().toString()).collect(Collectors.toSet());
+        if (defaults == null) {
+            console.note("This login has rights only on topics, so a restore of the whole cluster stays as it is.");
+        } else if (!scope.namesTopics() || (mark != null && !marked.names.containsAll(present.keySet()))) {
+            finishCluster(defaults, ids, marked, store);
+        }
+        if (scope.namesTopics()) {
+            explainNamedTopics(marked);
+        }
+    }
+
+    /** The settings of all brokers. Null if the login may not see them, and there are topics to finish without them. */
+    private @Nullable Config readDefaults(MarkedTopics marked) throws ExecutionException, InterruptedException {
+        try {
+            return Objects.requireNonNull(
+                    admin.describeConfigs(List.of(ALL_BROKERS)).all().get().get(ALL_BROKERS));
+        } catch (ExecutionException e) {
+            if ((marked.isEmpty() && !scope.namesTopics())
+                    || !(e.getCause() instanceof ClusterAuthorizationException)) {
+                throw e;
+            }
+            return null;
+        }
+    }
+
+    /** A topic that is finished already is no fault, so that the command can be repeated. */
+    private void explainNamedTopics(MarkedTopics marked) {
+        boolean hasFailed = !faults.isEmpty();
+        for (String name : scope.topics()) {
+            if (denied.contains(name)) {
+                faults.add(withoutSettings(name));
+            } else if (!present.containsKey(name)) {
+                faults.add("There is no topic " + name + ", or it is hidden from this login.");
+            } else if (marked.ofOtherBackups.contains(name)) {
+                faults.add(name + " was restored from another backup. Name that one, or none.");
+            } else if (!marked.names.contains(name) && !changed.contains(name)) {
+                console.note(hasFailed ? name + " is not changed." : "Nothing is left to finish for " + name + ".");
+            }
+        }
+    }
+
+    private static String withoutSettings(String topic) {
+        return topic + " does not show its settings. This login needs DescribeConfigs on it.";
     }
 
     /** Those that were restored into the running cluster. A topic loses its mark last, so that this can be repeated. */
-    private MarkedTopics finishTopics(List<String> names, @Nullable String id)
-            throws ExecutionException, InterruptedException {
-        for (List<String> some : batchesOf(names)) {
-            present.putAll(ShownSettings.read(admin, some, denied));
-        }
-        MarkedTopics marked = new MarkedTopics(present, id);
+    private void finishTopics(MarkedTopics marked) throws InterruptedException {
         faults.addAll(marked.faults);
         for (List<Topic> some : batchesOf(marked.ready)) {
             giveBack(some);
@@ -116,16 +154,16 @@ public final class RestoreFinish {
                     some,
                     topic -> refused.contains(topic.name()) ? List.of() : List.of(TopicRestoreMark.SETTING));
         }
-        return marked;
     }
 
-    private void finishCluster(
-            Config defaults, Set<String> ids, MarkedTopics marked, @Nullable String id, Fallback store)
+    /** With named topics, it finishes only those, and the cluster keeps its mark. */
+    private void finishCluster(Config defaults, Set<String> ids, MarkedTopics marked, Fallback store)
             throws IOException, ExecutionException, InterruptedException {
+        String id = scope.id();
         ConfigEntry mark = defaults.get(RestoredCluster.UNFINISHED_SETTING);
         String origin = mark == null ? null : mark.value(); // Kafka hides the value
-        if (origin != null && id != null && !origin.equals(id)) {
-            if (marked.isEmpty()) {
+        if (!scope.includesBackup(origin)) {
+            if (marked.isEmpty() || scope.namesTopics()) {
                 faults.add("This cluster was restored from another backup, " + origin + ".");
             }
             return;
@@ -144,7 +182,9 @@ public final class RestoreFinish {
             return;
         }
         SuspendedSettings suspended = suspendedOf(defaults, origin == null ? id : origin, store);
-        List<Topic> all = suspended.asInCatalog();
+        List<Topic> all = suspended.asInCatalog().stream()
+                .filter(topic -> scope.includes(topic.name()))
+                .toList();
         List<Topic> topics = all.stream()
                 .filter(topic -> ids.contains(topic.id()) && !marked.names.contains(topic.name()))
                 .toList();
@@ -159,8 +199,7 @@ public final class RestoreFinish {
                 .toList());
         topics.stream()
                 .filter(topic -> !present.containsKey(topic.name()))
-                .forEach(topic -> faults.add(
-                        topic.name() + " does not show its settings. This login needs DescribeConfigs on it."));
+                .forEach(topic -> faults.add(withoutSettings(topic.name())));
         int done = 0;
         for (List<Topic> some : batchesOf(topics)) {
             giveBack(some.stream()
@@ -169,7 +208,7 @@ public final class RestoreFinish {
             done += some.size();
             console.progress(done + " of " + topics.size() + " topics are done");
         }
-        if (faults.size() == faultsOfTopics && origin != null) {
+        if (faults.size() == faultsOfTopics && origin != null && !scope.namesTopics()) {
             List<AlterConfigOp> unmark = defaults.entries().stream()
                     .map(ConfigEntry::name)
                     .filter(name -> name.equals(mark.name()) || name.startsWith(RestoredCluster.SUSPENDED_PREFIX))

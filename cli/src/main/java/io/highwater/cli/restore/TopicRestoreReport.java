@@ -98,8 +98,10 @@ record TopicRestoreReport(
             lines.add(
                     "Retention, compaction and tiering are off. This switches them on, and records older than the retention are then deleted:");
             if (plans.stream().allMatch(plan -> plan.mark() != null)) {
-                lines.add("  highwater restore --finish --bootstrap-server HOST:PORT");
-                lines.add("That finishes all restores in this cluster. For one topic, Kafka's tool does the same:");
+                lines.add("  highwater restore --finish --topics "
+                        + String.join(",", plans.stream().map(TopicPlan::name).toList())
+                        + " --bootstrap-server HOST:PORT");
+                lines.add("For one topic, Kafka's tool does the same:");
             }
             commands.forEach(command -> lines.add("  " + command));
         }

@@ -122,8 +122,12 @@ class BackupLifetimeIT extends WithBackupStore {
             resultOf(commands().onStore("backup", "delete", backup.getString("id")));
             List<String> finish = List.of("restore", "--finish", "--bootstrap-server", nodes.servers());
 
+            List<String> finishOne =
+                    List.of("restore", "--finish", "--topics", names.getFirst(), "--bootstrap-server", nodes.servers());
+            assertThat(resultOf(BackupCommands.run(finishOne)).getJsonArray("changedTopics"))
+                    .containsExactly(names.getFirst());
             assertThat(resultOf(BackupCommands.run(finish)).getJsonArray("changedTopics"))
-                    .hasSameSizeAs(names);
+                    .hasSize(names.size() - 1);
 
             assertThat(nodes.admin().listTopics().names().get()).containsExactlyInAnyOrderElementsOf(names);
             assertThat(settingsOf(nodes, ConfigResource.Type.TOPIC, names.get(99)))

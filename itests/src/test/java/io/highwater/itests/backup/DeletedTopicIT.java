@@ -384,7 +384,7 @@ class DeletedTopicIT {
                 .get();
         awaitMetadata(program);
         if (program == Program.HIGHWATER) {
-            assertThat(why("topic", "whole")).contains("whole is not finished", "restore --finish");
+            assertThat(why("topic", "whole")).contains("whole is not finished", "restore --finish --topics whole ");
             assertThat(why("topic", "anew")).doesNotContain("restore");
             assertThat(why()).contains("half is not complete", "is not finished: retention");
             String withHalf = BackupCommands.backUp(cluster.bootstrapServers());
@@ -392,7 +392,7 @@ class DeletedTopicIT {
                             .err())
                     .contains("this backup has half as an incomplete restore had left it");
         }
-        List<String> finish = List.of("restore", id, "--finish", "--bootstrap-server", serversOf(program));
+        List<String> finish = List.of("restore", id, "--finish", "--all", "--bootstrap-server", serversOf(program));
 
         CommandRun first = BackupCommands.run(finish);
 
@@ -414,6 +414,47 @@ class DeletedTopicIT {
             cluster.awaitSameMetadata();
             assertThat(why("topic", "half")).doesNotContain("The restore of");
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"HIGHWATER", "KAFKA"})
+    void finishLeavesTheRestoreOfAnotherTopicAlone(Program program) throws Exception {
+        String source = "shared-" + program;
+        Map<String, String> own = Map.of("retention.ms", "86400000");
+        cluster.createTopic(source, 1, 1, own);
+        String id = BackupCommands.backUp(cluster.bootstrapServers());
+        String options = id + " --topics " + source + " --as ";
+        assertThat(CommandRun.of(words(program, options + "mine").toArray(String[]::new))
+                        .out())
+                .contains("restore --finish --topics mine ");
+        resultOf(restore(program, options + "theirs"));
+        awaitMetadata(program);
+
+        CommandRun unclear = finish(program, id);
+
+        assertThat(unclear.exitCode()).isOne();
+        assertThat(unclear.out()).contains("\"changedTopics\":[]", "mine", "theirs", "--topics", "--all");
+        assertThat(resultOf(finish(program, "--topics", "mine")).getJsonArray("changedTopics"))
+                .containsExactly("mine");
+        awaitSettings(program, "mine", own);
+        awaitMetadata(program);
+        CommandRun again = finish(program, "--topics", "mine");
+        assertThat(resultOf(again).getJsonArray("changedTopics")).isEmpty();
+        assertThat(again.err()).contains("Nothing is left to finish for mine");
+        CommandRun typo = finish(program, "--topics", "thiers");
+        assertThat(typo.exitCode()).isOne();
+        assertThat(typo.out()).contains("no topic thiers");
+        CommandRun otherBackup = finish(program, "20200101T000000Z-1a2b3c4d", "--topics", "theirs");
+        assertThat(otherBackup.exitCode()).isOne();
+        assertThat(otherBackup.out()).contains("theirs was restored from another backup");
+        assertThat(resultOf(finish(program, "--topics", "theirs")).getJsonArray("changedTopics"))
+                .containsExactly("theirs");
+    }
+
+    private static CommandRun finish(Program program, String... options) {
+        return BackupCommands.run(Stream.concat(
+                        Stream.of("restore", "--finish", "--bootstrap-server", serversOf(program)), Stream.of(options))
+                .toList());
     }
 
     @Test

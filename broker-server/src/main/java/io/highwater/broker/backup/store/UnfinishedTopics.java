@@ -48,9 +48,9 @@ public final class UnfinishedTopics {
                 .limit(MAX_BACKUPS)
                 .forEachOrdered(each -> sentences.add(incomplete(each.getValue(), each.getKey())));
         if (!suspended.isEmpty()) {
-            sentences.add(
-                    "The restore of " + namesOf(suspended) + " is not finished: retention, compaction or tiering"
-                            + " is still off. When old records may expire, run: highwater restore --finish --bootstrap-server HOST:PORT");
+            sentences.add("The restore of " + namesOf(suspended) + " is not finished: retention, compaction or tiering"
+                    + " is still off. When old records may expire, run: highwater restore --finish --topics "
+                    + (suspended.size() == 1 ? suspended.getFirst() : "LIST") + " --bootstrap-server HOST:PORT");
         }
         return sentences;
     }
