@@ -91,6 +91,27 @@
                   <outputDirectory>${project.basedir}/target/dist/kafka-logging</outputDirectory>
                 </configuration>
               </execution>
+              <execution>
+                <!-- Kafka's tools bring the rest of Kafka Connect. -->
+                <id>mirror-maker</id>
+                <phase>package</phase>
+                <goals><goal>copy</goal></goals>
+                <configuration>
+                  <artifactItems>
+                    <artifactItem>
+                      <groupId>org.apache.kafka</groupId>
+                      <artifactId>connect-mirror</artifactId>
+                      <version>${kafka.version}</version>
+                    </artifactItem>
+                    <artifactItem>
+                      <groupId>org.apache.kafka</groupId>
+                      <artifactId>connect-mirror-client</artifactId>
+                      <version>${kafka.version}</version>
+                    </artifactItem>
+                  </artifactItems>
+                  <outputDirectory>${project.basedir}/target/dist/mirror-maker</outputDirectory>
+                </configuration>
+              </execution>
             </executions>
           </plugin>
         </plugins>

@@ -90,7 +90,7 @@ record Section(String name, int nodes, boolean tls, boolean freshNodes, List<Sce
     }
 
     boolean hasNoBaseline() {
-        return name.equals(BackupSection.NAME) || name.equals(CommandsSection.NAME);
+        return name.equals(BackupSection.NAME) || name.equals(CommandsSection.NAME) || name.equals(MirrorSection.NAME);
     }
 
     Section with(List<Scenario> chosen) {

@@ -85,6 +85,7 @@ record Sections(double length, double size) {
                 new LibrdkafkaSection(length, size).section(),
                 new BackupSection(length, size).section(),
                 new CommandsSection(length, size).section(),
+                new MirrorSection(length, size).section(),
                 new LightSections(length).threeNodes(),
                 new LightSections(length).oneNode());
     }

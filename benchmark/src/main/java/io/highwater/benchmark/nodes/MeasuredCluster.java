@@ -133,8 +133,17 @@ public final class MeasuredCluster implements AutoCloseable {
 
     /** The same for a topic that the caller describes, given its name. */
     public MeasuredTopic createTopic(int partitions, Function<String, NewTopic> described) throws Exception {
-        String name = TOPIC_PREFIX + topicsCreated++;
-        clients.admin().createTopics(List.of(described.apply(name))).all().get();
+        return create(described.apply(TOPIC_PREFIX + topicsCreated++), partitions);
+    }
+
+    /** The same for a topic whose name is not free to choose. */
+    public MeasuredTopic createTopic(NewTopic described) throws Exception {
+        return create(described, described.numPartitions());
+    }
+
+    private MeasuredTopic create(NewTopic described, int partitions) throws Exception {
+        String name = described.name();
+        clients.admin().createTopics(List.of(described)).all().get();
         topics.add(name);
         MeasuredTopic topic = new MeasuredTopic(clients.admin(), name, partitions);
         Poll.until("the leaders of " + name, () -> topic.records() == 0);

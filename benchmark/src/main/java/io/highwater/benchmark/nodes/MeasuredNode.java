@@ -197,6 +197,11 @@ public final class MeasuredNode {
         return (System.nanoTime() - startNanos) / 1e9;
     }
 
+    /** Starts a command that does not end by itself, with its output in this node's log. */
+    public ChildProcess launch(List<String> command) throws IOException {
+        return workspace.start(command, log);
+    }
+
     /** The command line of a backup through this node. */
     public List<String> backupCommand() {
         return List.of(launcher(), "backup", "--bootstrap-server", address());

@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 /** A broker, and the commands that format and start it. Each command takes the settings file as its last word. */
 public record Product(String name, List<String> format, List<String> start) {
     private static final String CLUSTER_ID = "SGlnaHdhdGVyQmVuY2htYQ";
+    private static final String KAFKA_JARS = "itests/kafka-reference/target/lib";
 
     /** As in Kafka's start script, but without JMX and the log of collections. */
     private static final List<String> KAFKA_JVM = List.of(
@@ -54,8 +55,7 @@ public record Product(String name, List<String> format, List<String> start) {
 
     /** The Kafka that the build of this checkout has downloaded. */
     public static Product kafka(Path checkout) throws IOException {
-        Path jars = checkout.resolve("itests/kafka-reference/target/lib");
-        String classPath = jars + "/*:" + checkout.resolve("benchmark/target/dist/kafka-logging") + "/*";
+        String classPath = kafkaClassPath(checkout);
         String java = Workspace.javaTool("java");
         List<String> start = new ArrayList<>(List.of(java, "-cp", classPath, "-Dlog4j2.level=INFO"));
         start.addAll(KAFKA_JVM);
@@ -70,7 +70,27 @@ public record Product(String name, List<String> format, List<String> start) {
                 "-t",
                 CLUSTER_ID,
                 "-c");
-        return new Product("Kafka " + kafkaVersion(jars), format, start);
+        return new Product("Kafka " + kafkaVersion(checkout.resolve(KAFKA_JARS)), format, start);
+    }
+
+    /** The command line of a worker of that Kafka's Connect, with MirrorMaker's connectors and the heap of its script. */
+    public static List<String> connectStandalone(Path checkout, Path worker, Path connector) {
+        String classPath =
+                kafkaClassPath(checkout) + ":" + checkout.resolve("benchmark/target/dist/mirror-maker") + "/*";
+        List<String> command =
+                new ArrayList<>(List.of(Workspace.javaTool("java"), "-cp", classPath, "-Dlog4j2.level=INFO"));
+        command.addAll(KAFKA_JVM);
+        command.addAll(List.of(
+                "-Xms256M",
+                "-Xmx2G",
+                "org.apache.kafka.connect.cli.ConnectStandalone",
+                worker.toString(),
+                connector.toString()));
+        return command;
+    }
+
+    private static String kafkaClassPath(Path checkout) {
+        return checkout.resolve(KAFKA_JARS) + "/*:" + checkout.resolve("benchmark/target/dist/kafka-logging") + "/*";
     }
 
     private static String kafkaVersion(Path jars) throws IOException {
