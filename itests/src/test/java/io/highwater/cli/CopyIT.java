@@ -11,6 +11,7 @@ import java.math.BigInteger;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -20,10 +21,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.GroupListing;
+import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.utils.Utils;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
@@ -108,6 +112,38 @@ class CopyIT {
                 .allMatch(producer -> producer.producerId() >= 1L << 61
                         && producer.currentTransactionStartOffset().isEmpty());
         assertThat(topics.run(0, "verify")).isNotEmpty();
+    }
+
+    @Test
+    void gapsAreNeitherOldRecordsNorInTheWayOfAShareGroup() throws Exception {
+        topics.cluster.createTopic(source, 1);
+        topics.transact(source, List.of("aborted"));
+        topics.run(0, copy);
+        topics.transact(source, List.of("a", "b"), List.of("aborted"), List.of("c"));
+        topics.run(0, copy);
+        topics.transact(source, List.of("aborted"));
+        topics.run(0, copy);
+
+        assertThat(topics.run(0, "copy " + target + " " + target + "-next")).doesNotContain("retention.ms");
+
+        TopicPartition first = new TopicPartition(target, 0);
+        topics.admin.alterShareGroupOffsets(target, Map.of(first, 0L)).all().get();
+        List<String> values = new ArrayList<>();
+        Map<String, Object> settings =
+                Map.of("bootstrap.servers", topics.cluster.bootstrapServers(), "group.id", target);
+        try (var consumer = new KafkaShareConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+            consumer.subscribe(List.of(target));
+            Awaitility.await().atMost(Duration.ofMinutes(1)).pollInSameThread().until(() -> {
+                consumer.poll(Duration.ofMillis(100)).forEach(record -> values.add(record.value()));
+                var start = topics.admin
+                        .listShareGroupOffsets(Map.of(target, new ListShareGroupOffsetsSpec()))
+                        .partitionsToOffsetInfo(target)
+                        .get()
+                        .get(first);
+                return start.startOffset() == topics.offset(target, OffsetSpec.latest());
+            });
+        }
+        assertThat(values).containsExactly("a", "b", "c");
     }
 
     @Test

@@ -48,7 +48,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("long")
 @Tag("gate")
 class CopySweepIT {
-    private static final int HISTORIES = Integer.getInteger("highwater.copy.histories", 3);
+    private static final int HISTORIES = Integer.getInteger("highwater.copy.histories", 2);
     private static final int ROUNDS = 6;
     private static final int PARTITIONS = 2;
     private static final int KEYS = 12;

@@ -127,12 +127,17 @@ record CopyPlan(
                 .sum();
     }
 
-    /** Whether a partition's range begins before its offset here. -1 is behind all. */
-    boolean beginsBefore(Map<TopicIdPartition, Long> offsets) {
+    /**
+     * Whether a partition's range has a record before its offset here. -1 is behind all.
+     *
+     * @param firstRecords a log can begin with a gap
+     */
+    boolean beginsBefore(Map<TopicIdPartition, Long> firstRecords, Map<TopicIdPartition, Long> offsets) {
         return IntStream.range(0, first.size()).anyMatch(index -> {
-            LogBounds log = bounds.get(index);
-            long offset = offsets.getOrDefault(log.partition(), -1L);
-            long begin = Math.max(log.start(), first.get(index));
+            TopicIdPartition partition = bounds.get(index).partition();
+            long offset = offsets.getOrDefault(partition, -1L);
+            long firstRecord = firstRecords.getOrDefault(partition, -1L);
+            long begin = firstRecord < 0 ? Long.MAX_VALUE : Math.max(firstRecord, first.get(index));
             return begin < ends.get(index) && (offset < 0 || begin < offset);
         });
     }

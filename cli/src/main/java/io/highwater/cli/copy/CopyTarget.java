@@ -35,6 +35,7 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
@@ -182,7 +183,7 @@ final class CopyTarget {
             throw new IOException(name + " would " + String.join("; and ", losses) + ". Change that, or add --force");
         }
         losses.forEach(loss -> run.note(request, name + " will " + loss + "."));
-        if (hasOthers) {
+        if (hasOthers && !request.isWayBack()) {
             run.note(
                     request, name + " has records that are not from this copy. The copied ones are added behind them.");
         }
@@ -327,17 +328,20 @@ final class CopyTarget {
         return needed;
     }
 
-    /** Retention deletes from the beginning, so old records behind a newer one are safe. */
+    /** Retention deletes from the beginning, so old records behind a newer one are safe. The way back has only new ones. */
     private boolean beginsOlderThan(CopyPlan plan, long ageMs) throws IOException, InterruptedException {
         long oldestMs = Clock.SYSTEM.wallMs() - ageMs;
         return ageMs >= 0
                 && plan.offsets() > 0
+                && !request.isWayBack()
                 && oldestMs > Math.max(0, plan.times().fromMs())
                 && (plan.times().untilMs() < oldestMs
-                        || plan.beginsBefore(run.from.offsets(
-                                plan.partitions(),
-                                OffsetSpec.forTimestamp(oldestMs),
-                                IsolationLevel.READ_UNCOMMITTED)));
+                        || plan.beginsBefore(firstSince(0, plan), firstSince(oldestMs, plan)));
+    }
+
+    private Map<TopicIdPartition, Long> firstSince(long timeMs, CopyPlan plan)
+            throws IOException, InterruptedException {
+        return run.from.offsets(plan.partitions(), OffsetSpec.forTimestamp(timeMs), IsolationLevel.READ_UNCOMMITTED);
     }
 
     private static double retainedBytes(Config settings, int partitions) {

@@ -108,6 +108,9 @@ public final class Cutover {
         }
         opened.cutOver.values().forEach(topic -> reportEarlier(topic, resting));
         Collection<TopicJob> jobs = opened.jobs.values();
+        if (jobs.isEmpty()) {
+            return jobs;
+        }
         if (!isDryRun) {
             session.catchUp(jobs);
             checkRest(resting);

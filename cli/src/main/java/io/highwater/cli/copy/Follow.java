@@ -91,6 +91,9 @@ public final class Follow {
     private void follow(CopySession session, Steward steward) throws IOException, InterruptedException {
         Set<String> all = new TreeSet<>(topics.keySet());
         all.addAll(chosen.in(run.from).keySet());
+        if (all.isEmpty()) {
+            run.console.note("Waiting for topics: this login sees none in the source.");
+        }
         open(session, all);
         while (topics.isEmpty() || topics.values().stream().anyMatch(topic -> !ENDS.contains(topic.state()))) {
             List<Flow> flows = CopySession.flowsOf(jobs());
@@ -131,7 +134,7 @@ public final class Follow {
                         sides.signature(),
                         null,
                         "",
-                        "A cut-over has taken " + name + " over. If it was killed, run it again.");
+                        name + " waits for the end of its cut-over.");
             } else if (before != null
                     && before.state() == Followed.State.STOPPED
                     && (before.signature() == null || before.signature().equals(sides.signature()))

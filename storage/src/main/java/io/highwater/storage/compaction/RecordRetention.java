@@ -1,6 +1,7 @@
 package io.highwater.storage.compaction;
 
 import io.highwater.storage.producer.LastBatch;
+import io.highwater.storage.validation.BatchValidator;
 import java.util.Map;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
@@ -78,10 +79,13 @@ final class RecordRetention extends MemoryRecords.RecordFilter {
 
     /**
      * An empty batch stays for a producer's epoch and sequence, and for the log's end, which all replicas must agree
-     * about.
+     * about. A copy's gap also stays at the end of the compacted range: a power loss can take all behind it, and no reader
+     * would reach the end of a log that ends with a hole.
      */
     private BatchRetention retention(RecordBatch batch) {
-        if (isLastOfProducer(batch) || batch.nextOffset() == highWatermark) {
+        boolean endsCopiedRange = batch.producerId() >= BatchValidator.FIRST_PLACING_PRODUCER_ID
+                && batch.nextOffset() >= newest.endOffset();
+        if (isLastOfProducer(batch) || batch.nextOffset() == highWatermark || endsCopiedRange) {
             return BatchRetention.RETAIN_EMPTY;
         }
         return removesWholeBatch ? BatchRetention.DELETE : BatchRetention.DELETE_EMPTY;

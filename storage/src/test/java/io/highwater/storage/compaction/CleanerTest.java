@@ -23,6 +23,8 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class CleanerTest {
     private static final long NOW = TestLog.NOW;
@@ -46,9 +48,10 @@ class CleanerTest {
         log.close();
     }
 
-    /** A copy that keeps offsets ends so if its source ends with a marker. */
-    @Test
-    void anEmptyBatchAtTheEndStaysAlsoIfItsProducerIsForgotten() throws Exception {
+    /** A copy that keeps offsets ends so if its source ends with a marker. A power loss can take all that follows it. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anEmptyBatchAtTheEndOfASegmentStaysAlsoIfItsProducerIsForgotten(boolean isFollowed) throws Exception {
         TestLog log = new TestLog(directory);
         log.put("a", "1");
         ByteBuffer empty = ByteBuffer.allocate(DefaultRecordBatch.RECORD_BATCH_OVERHEAD);
@@ -67,6 +70,9 @@ class CleanerTest {
                 false);
         log.append(MemoryRecords.readableRecords(empty.flip()), AppendOrigin.placing(MoveState.NONE), NOW);
         log.roll();
+        if (isFollowed) {
+            log.put("b", "1");
+        }
         log.log().producers().removeExpired(NOW);
         log.log().producers().removeExpired(NOW + 30 * DAY_MS);
         assertThat(log.log().producers().knows(BatchValidator.FIRST_PLACING_PRODUCER_ID))
@@ -76,6 +82,7 @@ class CleanerTest {
         log.reopenAfterCrash();
 
         LogSlice slice = log.log().read(1, 1 << 20, 10, true);
+        assertThat(slice).isNotNull();
         assertThat(MemoryRecords.readableRecords(slice.view()).firstBatch().nextOffset())
                 .isEqualTo(10);
         slice.release();
