@@ -170,7 +170,7 @@ class CutoverIT {
         assertThat(committed(to, group).offset()).isEqualTo(3);
     }
 
-    private enum Obstacle {
+    enum Obstacle {
         AN_OPEN_TRANSACTION("has an open transaction"),
         A_WRITE_DURING_THE_CUTOVER("has not stayed at rest"),
         A_MEMBER_IN_THE_SOURCE("still has members"),

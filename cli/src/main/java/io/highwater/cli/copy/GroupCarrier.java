@@ -163,7 +163,7 @@ final class GroupCarrier {
         if (isActive && !changes.isEmpty()) {
             outcome.blocked.add(
                     "the group " + group + " is behind its offsets in the source, but is active in the target");
-            return Map.of();
+            changes.clear();
         } else if (isEqual) {
             outcome.equal.add(group);
         }

@@ -120,7 +120,7 @@ record OldPosition(
                         "a run of 0.10 was interrupted behind the offsets " + next
                                 + ", and the source may have changed since. --force goes on there, and can write its last 8 MiB twice");
             }
-            return Map.of();
+            return new HashMap<>();
         }
         List<Lane> lanes = written.stream()
                 .map(index -> new Lane(

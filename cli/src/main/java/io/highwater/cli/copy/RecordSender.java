@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /** Appends single records to any partitions, as a producer that lasts for one run. For one thread. */
 final class RecordSender {
     private static final Comparator<TopicIdPartition> ORDER =
-            Comparator.comparing(TopicIdPartition::topicId).thenComparing(TopicIdPartition::partition);
+            Comparator.comparing(TopicIdPartition::topicId).thenComparingInt(TopicIdPartition::partition);
 
     final long producerId = CopyNames.randomProducer();
 

@@ -69,7 +69,7 @@ final class CommittedRecords {
     }
 
     interface CommittedVisitor {
-        /** @param isWanted accepts those of its records that come back */
+        /** The predicate accepts those of its records that come back. */
         void visit(SourceBatch batch, Predicate<RawRecord> isWanted) throws IOException, InterruptedException;
     }
 

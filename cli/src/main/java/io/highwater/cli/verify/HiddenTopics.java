@@ -34,10 +34,10 @@ record HiddenTopics(Admin admin, String servers) {
 
     /** Empty only if no topic is hidden. */
     List<VerifyFinding> beside(Set<String> listed) throws InterruptedException {
-        if (failureOf(admin.describeAcls(FEW_ACLS).values()) instanceof SecurityDisabledException) {
-            return List.of();
-        }
         List<VerifyFinding> findings = new ArrayList<>();
+        if (failureOf(admin.describeAcls(FEW_ACLS).values()) instanceof SecurityDisabledException) {
+            return findings;
+        }
         try {
             Set<String> unlisted = storedTopics(findings);
             unlisted.removeAll(listed);
