@@ -362,12 +362,14 @@ class ArchitectureTest {
                 .resideInAPackage("io.prometheus.."));
     }
 
-    /** Others count in fields of their own, which cost nothing before there is a registry. */
+    /** Others count in fields of their own, which cost nothing before there is a registry. A copy has its own. */
     @Test
     void onlyMetricsHasMeters() {
         check(noClasses()
                 .that()
                 .resideOutsideOfPackages(ROOT + "broker.metrics..", ROOT + "broker.boot..", ROOT + "testkit..")
+                .and()
+                .doNotHaveSimpleName("FollowMetrics")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("io.micrometer.."));

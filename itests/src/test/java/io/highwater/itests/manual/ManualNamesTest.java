@@ -1,5 +1,6 @@
 package io.highwater.itests.manual;
 
+import io.highwater.controlplane.TopicDefinition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.broker.config.SettingTable;
@@ -16,7 +17,6 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.coordinator.group.GroupConfig;
-import org.apache.kafka.storage.internals.log.LogConfig;
 import org.apache.kafka.streams.StreamsConfig;
 import org.junit.jupiter.api.Test;
 
@@ -57,7 +57,7 @@ class ManualNamesTest {
         Set<String> known = new HashSet<>();
         Stream.of(SettingTable.BROKER, SettingTable.CLIENT_METRICS)
                 .forEach(table -> table.all().forEach(setting -> known.add(setting.name())));
-        known.addAll(LogConfig.configNames());
+        known.addAll(TopicDefinition.SETTINGS.names());
         known.addAll(GroupConfig.configNames());
         known.addAll(ProducerConfig.configNames());
         known.addAll(ConsumerConfig.configNames());
