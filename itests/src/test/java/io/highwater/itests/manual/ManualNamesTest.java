@@ -1,10 +1,10 @@
 package io.highwater.itests.manual;
 
-import io.highwater.controlplane.TopicDefinition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.highwater.broker.config.SettingTable;
 import io.highwater.cli.CommandRun;
+import io.highwater.controlplane.TopicDefinition;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
