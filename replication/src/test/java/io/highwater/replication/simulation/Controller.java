@@ -31,6 +31,10 @@ final class Controller extends SimulatedNode {
 
     private Image image;
 
+    /** Of a reassignment that has ended with too few in-sync replicas. */
+    @Nullable
+    String earlyEnd;
+
     Controller(SimulatedCluster cluster, List<Integer> replicas) {
         super(0, cluster);
         partition = new PartitionRegistration(-1, 0, 0, replicas, replicas, List.of(), -1, false);
@@ -133,7 +137,16 @@ final class Controller extends SimulatedNode {
             List<Integer> wanted = new ArrayList<>();
             proposal.members().forEach(member -> wanted.add(member.replicaId()));
             cluster.say("controller agrees with %d", id);
+            boolean wasRemoving = !removing.isEmpty();
             change(wanted, Set.of(), false);
+            if (wasRemoving
+                    && !isReassigning()
+                    && partition.inSync().size()
+                            < Math.min(
+                                    cluster.settings.minInSync(),
+                                    partition.replicas().size())) {
+                earlyEnd = id + " has ended it with " + partition.inSync() + " of " + partition.replicas();
+            }
             publish();
         } else {
             cluster.say("controller does not agree with %d: %s", id, refused);

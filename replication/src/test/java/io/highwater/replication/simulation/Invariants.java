@@ -71,7 +71,12 @@ final class Invariants {
             "while one replica has a committed record, no repair gives it up or changes it",
             cluster -> cluster.wrongRepair);
 
+    static final Invariant A_REASSIGNMENT_KEEPS_THE_MINIMUM = new Invariant(
+            "no proposal ends a reassignment, which deletes the old replicas, with fewer in-sync replicas than the minimum",
+            cluster -> cluster.controller.earlyEnd);
+
     static final List<Invariant> ALL = List.of(
+            A_REASSIGNMENT_KEEPS_THE_MINIMUM,
             ONE_GOOD_COPY_IS_ENOUGH,
             GoodCopyInvariants.KEPT_ASIDE,
             GoodCopyInvariants.MOST_COMPLETE,
