@@ -303,7 +303,9 @@ class CopyIT {
                 switch (value) {
                     case "aborted" -> producer.abortTransaction();
                     case "open" ->
-                        assertThat(topics.run(3, copy + " --wait 0")).contains("open transaction at offset 6");
+                        Stream.of(" --dry-run", "")
+                                .forEach(option -> assertThat(topics.run(3, copy + " --wait 0" + option))
+                                        .contains("open transaction at offset 6"));
                     default -> producer.commitTransaction();
                 }
             }
@@ -372,7 +374,9 @@ class CopyIT {
         write("b", "c", "d");
         topics.deleteBefore(source, 3);
 
-        assertThat(topics.run(3, copy)).contains("Offsets 1 to 2 of " + source + "-0 were deleted");
+        for (String option : List.of(" --dry-run", "")) {
+            assertThat(topics.run(3, copy + option)).contains("Offsets 1 to 2 of " + source + "-0 were deleted");
+        }
         assertThat(topics.values(target)).containsExactly("a", "d");
     }
 

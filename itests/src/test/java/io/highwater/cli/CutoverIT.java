@@ -1,7 +1,6 @@
 package io.highwater.cli;
 
 import static io.highwater.cli.StoredTopics.record;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,76 +8,35 @@ import io.highwater.harness.OwnThread;
 import io.highwater.itests.rig.Clients;
 import io.highwater.itests.rig.Ports;
 import io.highwater.testkit.HeldRequests;
-import io.highwater.testkit.HighwaterTestCluster;
-import io.highwater.testkit.TestBroker;
-import java.io.IOException;
-import java.io.InputStream;
-import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.common.TopicPartition;
-import org.awaitility.Awaitility;
-import org.awaitility.core.ConditionFactory;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@code copy --follow} and {@code cutover} between two clusters. */
+/** {@code cutover} between two clusters. */
 @Tag("long")
-class CutoverIT {
-    private static final AtomicInteger TOPICS = new AtomicInteger();
-
-    private static StoredTopics from;
-    private static StoredTopics to;
-
-    private final String topic = "moved" + TOPICS.incrementAndGet();
-    private final String group = "of-" + topic;
-    private final TopicPartition first = new TopicPartition(topic, 0);
-    private FutureTask<CommandRun> following;
-    private Thread follower;
-
-    @BeforeAll
-    static void start() {
-        from = new StoredTopics(HighwaterTestCluster.builder()
-                .config("log.retention.ms", "-1")
-                .config("message.max.bytes", "3000000")
-                .start());
-        to = new StoredTopics(HighwaterTestCluster.builder().brokers(2).start());
-    }
-
-    @AfterEach
-    void clear() throws Exception {
-        if (follower != null) {
-            follower.interrupt();
-            follower.join();
-        }
-        for (StoredTopics side : List.of(from, to)) {
-            side.cluster.endFaults();
-            side.admin.deleteTopics(side.admin.listTopics().names().get()).all().get();
-            side.cluster.awaitSameMetadata();
-        }
-    }
-
-    @AfterAll
-    static void stop() {
-        from.close();
-        to.close();
-    }
-
+class CutoverIT extends TwoClusters {
     @Test
     @Tag("gate")
     void aMoveFollowsTopicsPartitionsSettingsAndGroupsUntilItsCutover() throws Exception {
@@ -257,63 +215,91 @@ class CutoverIT {
         commit(to, "reset", new OffsetAndMetadata(2));
 
         assertThat(run(3, "cutover " + topic))
-                .contains("The group reset keeps its offset 2")
-                .doesNotContain(group);
+                .contains("The group reset keeps its offset 2", "keep their offsets: " + group + " and reset")
+                .doesNotContain("The group " + group);
 
         assertThat(committed(to, group).offset()).isEqualTo(2);
     }
 
-    @Test
-    void aTopicThatStopsHoldsUpNoOther() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void recordsThatWereDeletedBeforeTheyWereCopiedCountOnlyForAConsumerOfTheTarget(boolean isRead) throws Exception {
         from.cluster.createTopic(topic, 1);
-        from.cluster.createTopic("other", 1);
-        from.write(List.of(record(topic, 0, null, "k", "old")));
-        int port = Ports.free(1).getFirst();
-        follow("--all --metrics 127.0.0.1:" + port);
-        eventually().until(() -> to.read(topic).size() == 1);
-
-        from.delete(topic);
-        from.cluster.createTopic(topic, 1);
-        from.write(List.of(
-                record(topic, 0, null, "k", "x"),
-                record(topic, 0, null, "k", "y"),
-                record("other", 0, null, "k", "a")));
-
+        from.write(List.of(record(topic, 0, null, "k", "a")));
+        commit(from, group, new OffsetAndMetadata(1));
+        run(0, "copy " + topic);
+        from.write(List.of(record(topic, 0, null, "k", "missed"), record(topic, 0, null, "k", "c")));
+        from.deleteBefore(topic, 2);
+        follow(topic);
         eventually()
-                .until(() -> scrape(port).contains("highwater_copy_stopped{topic=\"" + topic + "\"} 1.0")
-                        && to.read("other").size() == 1);
-        assertThat(run(1, "cutover --all")).contains("created again", "No topic was opened");
-        run(0, "cutover --topics other");
-        assertThat(following.get(1, TimeUnit.MINUTES).exitCode()).isOne();
-        assertThat(to.values(topic)).containsExactly("old");
+                .until(() ->
+                        to.values(topic).contains("c") && committed(to, group).offset() == 1);
+        if (isRead) {
+            commit(to, group, new OffsetAndMetadata(3, Optional.of(0), ""));
+        }
+
+        assertThat(run(isRead ? 3 : 0, "cutover " + topic).contains("which lacks records"))
+                .isEqualTo(isRead);
+    }
+
+    enum Deletion {
+        BY_SIZE,
+        BY_SIZE_BEFORE_A_GROUP,
+        BY_A_USER
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aTargetMayBeginLaterOnlyIfItHasItsRetentionBytesAndAllThatGroupsNeed(Deletion deletion) throws Exception {
+        from.cluster.createTopic(topic, 1, 1, Map.of("retention.bytes", "1500000"));
+        to.cluster.createTopic(topic, 1, 1, Map.of("segment.bytes", "1048576"));
+        for (int count = 0; count < (deletion == Deletion.BY_A_USER ? 2 : 5); count++) {
+            from.write(List.of(record(topic, 0, null, "k", "v".repeat(600_000))));
+        }
+        commit(from, group, new OffsetAndMetadata(deletion == Deletion.BY_SIZE_BEFORE_A_GROUP ? 0 : 2));
+        follow(topic);
+        eventually().until(() -> to.offset(topic, OffsetSpec.latest()) == from.offset(topic, OffsetSpec.latest()));
+        if (deletion == Deletion.BY_A_USER) {
+            to.deleteBefore(topic, 1);
+        }
+        eventually().until(() -> to.offset(topic, OffsetSpec.earliest()) > 0);
+
+        assertThat(run(deletion == Deletion.BY_SIZE ? 0 : 1, "cutover " + topic))
+                .contains(
+                        switch (deletion) {
+                            case BY_SIZE -> "Opened";
+                            case BY_SIZE_BEFORE_A_GROUP -> "which the group " + group + " has yet to read";
+                            case BY_A_USER -> "has deleted the offsets 0 to 0, which the source keeps";
+                        });
     }
 
     @Test
-    void aMoveGoesOnThroughRestartsAndALostSourceLeavesWhatWasCopied() throws Exception {
+    void aLoginThatMayNotSeeAllGroupsOpensNothingUnlessItIsForced() throws Exception {
         from.cluster.createTopic(topic, 1);
-        follow(topic);
-        List<String> values = new ArrayList<>();
-        for (TestBroker broker : List.of(from.cluster.broker(1), to.cluster.broker(1), to.cluster.broker(2))) {
-            broker.kill();
-            broker.start();
-            values.add("after " + values.size());
-            from.write(List.of(record(topic, 0, null, "k", values.getLast())));
-            eventually().until(() -> to.values(topic), values::equals);
-        }
-        assertThat(run(1, "copy " + topic)).contains("is the target of a move");
-        assertThat(to.run(0, "export")).doesNotContain("highwater.move");
-        from.cluster.broker(1).kill();
+        var hiding = new AclBinding(
+                new ResourcePattern(ResourceType.CLUSTER, "kafka-cluster", PatternType.LITERAL),
+                new AccessControlEntry("User:ANONYMOUS", "*", AclOperation.DESCRIBE, AclPermissionType.DENY));
+        var others = new AclBinding(
+                hiding.pattern(), new AccessControlEntry("User:*", "*", AclOperation.ALL, AclPermissionType.ALLOW));
+        from.admin.createAcls(List.of(others, hiding)).all().get();
+        from.cluster.awaitSameMetadata();
         try {
-            assertThat(run(0, "cutover --all --source-lost"))
-                    .contains(topic + " lacks what the source had from these offsets on, by partition: 3.");
+            assertThat(run(1, "cutover " + topic)).contains("may not see all groups");
+            assertThat(run(3, "cutover --force " + topic)).contains("Opened", "Groups may lack their offsets");
         } finally {
-            from.cluster.broker(1).start();
+            from.admin.deleteAcls(List.of(AclBindingFilter.ANY)).all().get();
         }
+    }
 
-        from.write(List.of(record(topic, 0, null, "k", "of the old cluster")));
-        assertThat(following.get(1, TimeUnit.MINUTES).out()).contains("cut over");
-        to.write(List.of(record(topic, 0, null, "k", "new")));
-        assertThat(to.values(topic)).containsExactly("after 0", "after 1", "after 2", "new");
+    @Test
+    void offsetsThatTheTargetRefusesOpenNothing(@TempDir Path folder) throws Exception {
+        Path file = Files.writeString(folder.resolve("client.properties"), "client.id=admin");
+        from.cluster.createTopic(topic, 1);
+        commit(from, group, new OffsetAndMetadata(0));
+        try (var _ = to.cluster.requests("OFFSET_COMMIT").fromClient("admin").fail("POLICY_VIOLATION")) {
+            assertThat(run(1, "cutover " + topic + " --to-command-config " + file))
+                    .contains("the offsets of the group " + group + " cannot be set");
+        }
     }
 
     @Test
@@ -334,46 +320,6 @@ class CutoverIT {
         assertThat(dryRun.get().exitCode()).isEqualTo(3);
     }
 
-    @Test
-    void anIdleTargetThatLosesRecordsGetsThemAgainAndOneWithoutALeaderHoldsUpNoOther() throws Exception {
-        try (StoredTopics three =
-                new StoredTopics(HighwaterTestCluster.builder().brokers(3).start())) {
-            three.cluster.createTopic(
-                    topic,
-                    List.of(List.of(3, 2)),
-                    Map.of("min.insync.replicas", "1", "unclean.leader.election.enable", "true"));
-            three.cluster.createTopic("dead", List.of(List.of(2)), Map.of());
-            three.cluster.broker(2).stop();
-            from.cluster.createTopic(topic, 1);
-            from.cluster.createTopic("dead", 1);
-            from.write(List.of(record(topic, 0, null, "k", "a"), record("dead", 0, null, "k", "b")));
-            following = new FutureTask<>(
-                    () -> from.run("copy --all --follow --to-bootstrap-server " + three.cluster.bootstrapServers()));
-            follower = new Thread(following);
-            follower.start();
-            eventually().until(() -> three.read(topic).size() == 1);
-
-            three.cluster.broker(3).kill();
-            three.cluster.broker(2).start();
-
-            eventually()
-                    .until(() ->
-                            three.read(topic).size() == 1 && three.read("dead").size() == 1);
-            follower.interrupt();
-            follower.join();
-        }
-    }
-
-    @Test
-    void noInternalTopicCanBeLocked() throws Exception {
-        to.cluster.createTopic(topic, 1);
-        commit(to, group, new OffsetAndMetadata(0));
-
-        assertThatThrownBy(() -> to.set("__consumer_offsets", "highwater.move", "follow"))
-                .hasMessageContaining("is internal");
-        assertThatThrownBy(() -> to.set(topic, "highwater.move", "yes")).hasMessageContaining("follow, cutover");
-    }
-
     /** Neither the refused records nor the marker of their transaction take an offset. */
     private void assertLocked() throws Exception {
         long end = to.offset(topic, OffsetSpec.latest());
@@ -389,47 +335,5 @@ class CutoverIT {
             next.initTransactions();
         }
         assertThat(to.offset(topic, OffsetSpec.latest())).isEqualTo(end);
-    }
-
-    private void follow(String options) {
-        following = new FutureTask<>(() -> from.run(line("copy --follow " + options)));
-        follower = new Thread(following);
-        follower.start();
-    }
-
-    private static String run(int exitCode, String words) {
-        return from.run(exitCode, line(words));
-    }
-
-    private static String line(String words) {
-        return words + " --to-bootstrap-server " + to.cluster.bootstrapServers();
-    }
-
-    private ConditionFactory eventually() {
-        return Awaitility.await()
-                .atMost(Duration.ofMinutes(1))
-                .pollInSameThread()
-                .ignoreExceptions()
-                .failFast(() ->
-                        assertThat(following.isDone() ? following.get() : null).isNull());
-    }
-
-    private void commit(StoredTopics side, String id, OffsetAndMetadata offset) throws Exception {
-        side.admin.alterConsumerGroupOffsets(id, Map.of(first, offset)).all().get();
-    }
-
-    private OffsetAndMetadata committed(StoredTopics side, String id) throws Exception {
-        return side.admin
-                .listConsumerGroupOffsets(id)
-                .partitionsToOffsetAndMetadata()
-                .get()
-                .get(first);
-    }
-
-    private static String scrape(int port) throws IOException {
-        try (InputStream text =
-                URI.create("http://127.0.0.1:" + port + "/metrics").toURL().openStream()) {
-            return new String(text.readAllBytes(), UTF_8);
-        }
     }
 }

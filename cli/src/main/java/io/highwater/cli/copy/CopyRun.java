@@ -3,6 +3,7 @@ package io.highwater.cli.copy;
 import io.highwater.cli.backup.BackupConsole;
 import io.highwater.cli.client.Shortfalls;
 import io.highwater.cli.transfer.ClusterAccess;
+import io.highwater.cli.transfer.LogBounds;
 import io.highwater.storage.log.MoveState;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +46,11 @@ final class CopyRun {
 
     void print(String line) {
         console.result(line, List.of(line));
+    }
+
+    /** @param log as it was when the run began: later transactions hold back nothing that was asked for */
+    void onEnd(CopyRequest request, LogBounds log, long reached) {
+        shortfalls.onEnd(log.partition().topicPartition(), reached, Math.min(log.highWatermark(), request.endOffset()));
     }
 
     /** Prints what the target lacks, and returns the exit code. */

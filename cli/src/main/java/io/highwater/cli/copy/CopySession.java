@@ -21,7 +21,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
-import org.apache.kafka.common.acl.AclOperation;
 import org.jspecify.annotations.Nullable;
 
 /** The connections and the open topics of a copy, until its first failure. For one thread. */
@@ -138,7 +137,7 @@ final class CopySession implements AutoCloseable {
                     jobs.stream().mapToLong(job -> job.tally.records.get()).sum();
             long bytes = jobs.stream().mapToLong(job -> job.tally.bytes.get()).sum();
             run.console.progress(records + " records (" + Phrases.size(bytes) + ") copied, up to "
-                    + jobs.stream().mapToLong(TopicJob::lag).sum() + " to go");
+                    + jobs.stream().mapToLong(TopicJob::remaining).sum() + " to go");
             return true;
         });
         pump.checkEpochs(flowsOf(jobs));
@@ -167,13 +166,8 @@ final class CopySession implements AutoCloseable {
                         flow.job.keepsOffsets && flow.outlets.getFirst().lane.stored() == 0 && flow.read.next() > 0)
                 .toList();
         pump.skipToStart(fresh);
-        Map<TopicIdPartition, Long> starts = new HashMap<>();
-        for (Flow flow : fresh) {
-            if (CopyTarget.takesDeletions(flow.job) && writers.may(flow.job.target.name(), AclOperation.DELETE)) {
-                starts.put(flow.outlets.getFirst().lane.partition(), flow.read.next());
-            }
-        }
-        run.to.startAt(starts);
+        var unused = new LogStarts(run.from, writers)
+                .advance(fresh.stream().collect(Collectors.toMap(flow -> flow, flow -> flow.read.next())));
     }
 
     private void forEach(List<TopicOpening> topics, Opened opened, Phase phase)

@@ -1,7 +1,6 @@
 package io.highwater.cli.copy;
 
 import io.highwater.broker.boot.Reason;
-import io.highwater.cli.records.TimestampRule;
 import io.highwater.cli.transfer.BatchReader;
 import io.highwater.cli.transfer.ClusterAccess;
 import io.highwater.cli.transfer.Lane;
@@ -13,14 +12,12 @@ import io.highwater.text.Phrases;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
-import org.apache.kafka.clients.admin.Config;
-import org.apache.kafka.clients.admin.OffsetSpec;
-import org.apache.kafka.common.IsolationLevel;
-import org.apache.kafka.common.config.TopicConfig;
 
 /**
  * One run of {@code highwater cutover}. It opens all its topics, or none: after a failure they stay locked, and a copy that
@@ -56,6 +53,12 @@ public final class Cutover {
         if (requests.isEmpty()) {
             throw new IOException(
                     "this login sees no topic at " + run.from.connection().servers());
+        }
+        if (!run.from.mayDescribe()) {
+            if (!chosen.request().isForced()) {
+                throw new IOException(GroupCarrier.HIDDEN_GROUPS + ". Add that right, or --force");
+            }
+            run.shortfalls.add("Groups may lack their offsets: " + GroupCarrier.HIDDEN_GROUPS + ".");
         }
         try (CopySession session = new CopySession(run, MoveState.CUTOVER, isDryRun)) {
             SourceState resting = awaitRest(requests.keySet(), new BatchReader(session.readers));
@@ -120,7 +123,8 @@ public final class Cutover {
         }
         GroupCarrier carrier = new GroupCarrier(run.to, run.to.admin());
         GroupCarrier.Outcome groups = carrier.carry(resting.groups(), GroupCarrier.destinationsOf(jobs), true);
-        compare(session, jobs);
+        LogStarts starts = new LogStarts(run.from, session.writers);
+        compare(session, jobs, starts, resting);
         if (!isDryRun) {
             Clock.SYSTEM.sleep(Math.max(0, restingSinceMs + WHOLE_REST_MS - Clock.SYSTEM.monotonicMs()));
             // The first round has shown it the target's offsets, so it notices consumers that have committed since.
@@ -134,11 +138,31 @@ public final class Cutover {
         groups.ahead.forEach(run.shortfalls::add);
         run.print((isDryRun ? "Groups that would get" : "Groups that have") + " the offsets of the source: "
                 + (groups.equal.isEmpty() ? "none" : Phrases.list(groups.equal)) + ".");
-        if (!run.from.mayListAllGroups()) {
-            run.console.note(
-                    "This login lacks Describe on the source's cluster, so it sees only the groups that it may describe.");
+        if (!groups.further.isEmpty()) {
+            run.print("Groups that are further in the target, and keep their offsets: " + Phrases.list(groups.further)
+                    + ".");
         }
+        carryDeletions(starts, CopySession.flowsOf(jobs));
         return jobs;
+    }
+
+    /** What the source has deleted must not come back. It is the last step, because it cannot be undone. */
+    private void carryDeletions(LogStarts starts, List<Flow> flows) throws IOException, InterruptedException {
+        Map<Flow, Long> later = new HashMap<>(starts.laterInSource(flows));
+        later.keySet().removeIf(flow -> !CopyTarget.takesDeletions(flow.job));
+        for (Flow flow : isDryRun ? List.<Flow>of() : starts.advance(later)) {
+            run.shortfalls.add(flow.target().topicPartition() + " keeps the offsets below " + later.remove(flow)
+                    + ", which the source has deleted, because this login lacks Delete on it.");
+        }
+        if (!later.isEmpty()) {
+            run.print((isDryRun ? "Would delete" : "Deleted") + " the oldest records, as the source has, of "
+                    + Phrases.list(later.keySet().stream()
+                            .map(flow -> flow.job.target.name())
+                            .distinct()
+                            .sorted()
+                            .toList())
+                    + ".");
+        }
     }
 
     private SourceState awaitRest(Set<String> names, BatchReader reader) throws IOException, InterruptedException {
@@ -185,7 +209,8 @@ public final class Cutover {
     }
 
     /** The copy has checked each batch's checksum and place, and the epochs vouch for the source's history. */
-    private void compare(CopySession session, Collection<TopicJob> jobs) throws IOException, InterruptedException {
+    private void compare(CopySession session, Collection<TopicJob> jobs, LogStarts starts, SourceState resting)
+            throws IOException, InterruptedException {
         List<Flow> flows = CopySession.flowsOf(jobs);
         var targets = CopySession.byPartition(run.to.bounds(
                 CopySession.lanesOf(flows).stream().map(Lane::partition).toList()));
@@ -197,38 +222,17 @@ public final class Cutover {
             var sources = CopySession.byPartition(job.bounds);
             for (Flow flow : job.flows) {
                 LogBounds source = Objects.requireNonNull(sources.get(flow.source));
-                LogBounds target = Objects.requireNonNull(
-                        targets.get(flow.outlets.getFirst().lane.partition()));
+                LogBounds target = Objects.requireNonNull(targets.get(flow.target()));
                 if (!isDryRun && target.highWatermark() != source.highWatermark()) {
                     job.onDifference(source.partition().topicPartition() + " ends at " + source.highWatermark()
                             + ", and its copy at " + target.highWatermark());
                 }
-                checkStart(job, source, target.start());
+                starts.check(flow, source, target.start(), resting.groups());
                 long end = Math.min(target.highWatermark(), source.stable());
                 pairs.add(new Comparison.Pair(job, flow.source, Math.max(source.start(), end - newest), end));
             }
         }
         run.print("Compared " + (comparesAll ? "all " : "the newest ") + session.comparison.run(pairs)
                 + " records on both sides.");
-    }
-
-    /** The two sides have other segments, so the same retention can delete a record on the target first. */
-    private void checkStart(TopicJob job, LogBounds source, long targetStart) throws IOException, InterruptedException {
-        Config settings = Objects.requireNonNull(job.sides.sourceSettings());
-        if (targetStart <= source.start()
-                || Long.parseLong(
-                                settings.get(TopicConfig.RETENTION_BYTES_CONFIG).value())
-                        >= 0) {
-            return;
-        }
-        long retentionMs = TimestampRule.of(settings).retentionMs();
-        long oldestMs = retentionMs < 0 ? 0 : Math.max(0, Clock.SYSTEM.wallMs() - retentionMs);
-        long first = run.from
-                .offsets(List.of(source.partition()), OffsetSpec.forTimestamp(oldestMs), IsolationLevel.READ_COMMITTED)
-                .getOrDefault(source.partition(), -1L);
-        if (first >= 0 && first < targetStart) {
-            job.onDifference("the copy of " + source.partition().topicPartition() + " has deleted the offsets " + first
-                    + " to " + (targetStart - 1) + ", which the source keeps");
-        }
     }
 }

@@ -47,6 +47,8 @@ final class Flow {
 
     boolean hasPassedGap;
 
+    volatile Lag lag;
+
     /**
      * How far a flow is.
      *
@@ -57,8 +59,14 @@ final class Flow {
         static final long UNREAD = -1;
     }
 
-    /** What one chunk adds to each outlet, and the point that it then has. */
-    record Piece(Flow flow, Progress progress, List<List<NewBatch>> batches, List<Mark.Point> ends) {}
+    /** What one chunk adds to each outlet, the point that it then has, and where the source ended when it was asked. */
+    record Piece(
+            Flow flow,
+            Progress progress,
+            List<List<NewBatch>> batches,
+            List<Mark.Point> ends,
+            long highWatermark,
+            long askedAtMs) {}
 
     Flow(TopicJob job, TopicIdPartition source, List<Outlet> outlets, Progress start, long firstMs) {
         this.job = job;
@@ -70,6 +78,12 @@ final class Flow {
         this.marked = start;
         this.startSinceMs = start.sinceMs;
         this.isLateAtFirst = isLate(start);
+        this.lag = Lag.unknown(Math.max(firstMs, start.sinceMs));
+    }
+
+    /** The partition of its first outlet, which is the only one unless keys choose. */
+    TopicIdPartition target() {
+        return outlets.getFirst().lane.partition();
     }
 
     /**
@@ -119,7 +133,8 @@ final class Flow {
         }
         boolean isDoubted = read.isDoubted || (hasGap && doubts(chunk.firstGap()));
         hasPassedGap |= hasGap;
-        if (chunk.isDeleted()) {
+        boolean misses = chunk.isDeleted() && !job.isPurged();
+        if (misses) {
             job.onDeleted(source, chunk.from(), chunk.next());
         }
         for (SourceBatch batch : chunk.batches()) {
@@ -142,7 +157,7 @@ final class Flow {
                 chunk.next(),
                 chunk.last().isKnown() ? chunk.last() : read.epoch,
                 sinceMs,
-                read.hasMissed || chunk.isDeleted(),
+                read.hasMissed || misses,
                 isDoubted);
         List<List<NewBatch>> batches = new ArrayList<>();
         List<Mark.Point> ends = new ArrayList<>();
@@ -151,7 +166,7 @@ final class Flow {
             batches.add(outlet.packer.take());
             ends.add(new Mark.Point(Math.max(outlet.from, chunk.next()), outlet.packer.sequence()));
         }
-        return new Piece(this, read, batches, ends);
+        return new Piece(this, read, batches, ends, chunk.highWatermark(), askedAtMs);
     }
 
     /** On the thread that writes. */
@@ -161,13 +176,22 @@ final class Flow {
             piece.batches.get(index).forEach(job.tally::add);
         }
         written = piece.progress;
+        lag = lag.next(written.next, piece.highWatermark, piece.askedAtMs);
+    }
+
+    /** Before the first chunk: the flow begins behind this offset, whose record may have been compacted away. */
+    void onGapAtStart(long gap) {
+        if (doubts(gap)) {
+            read = new Progress(read.next, read.epoch, read.sinceMs, read.hasMissed, true);
+            written = read;
+        }
     }
 
     /**
      * Compaction has removed records from this offset on. If they were tombstones, the target keeps their keys. That can
      * only be if the flow has not been at the source's end for {@code delete.retention.ms}.
      */
-    boolean doubts(long gap) {
+    private boolean doubts(long gap) {
         if (isLate(read)) {
             job.onLateGap(source, gap, isLateAtFirst && read.sinceMs == startSinceMs);
         }

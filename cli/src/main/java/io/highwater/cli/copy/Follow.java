@@ -15,6 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -28,6 +29,13 @@ public final class Follow {
     private static final long RETRY_STOPPED_MS = 60_000;
     private static final long RETRY_WAITING_MS = 2_000;
     private static final long PAUSE_MS = 500;
+
+    /** A failure can come from a cut-over, or from a log that has lost records which the next session copies again. */
+    private static final int MAX_FAILURES = 3;
+
+    /** A session that has copied for so long shows that the failures before it have passed. */
+    private static final long STEADY_MS = 60_000;
+
     private static final Set<Followed.State> ENDS = Set.of(Followed.State.STOPPED, Followed.State.CUT_OVER);
 
     private final CopyRun run;
@@ -39,9 +47,12 @@ public final class Follow {
     private final Map<String, String> said = new HashMap<>();
     private final Set<String> printed = new HashSet<>();
     private final Map<String, CopyRequest> known = new HashMap<>();
-    private String lastFailure = "";
+
+    /** By topic, since a session has last been steady. */
+    private final Map<String, Integer> failures = new HashMap<>();
+
     private long openedAtMs;
-    private long statusAtMs = Clock.SYSTEM.monotonicMs() - STATUS_EVERY_MS;
+    private long statusAtMs = Clock.SYSTEM.monotonicMs();
 
     /** The clusters may be the same. */
     public Follow(ClusterAccess from, ClusterAccess to, ChosenTopics chosen) {
@@ -66,12 +77,12 @@ public final class Follow {
                 Clock.SYSTEM.sleep(PAUSE_MS);
             }
         }
-        SortedMap<String, String> failures = new TreeMap<>();
+        SortedMap<String, String> reasons = new TreeMap<>();
         namesIn(Set.of(Followed.State.STOPPED))
-                .forEach(name -> failures.put(
+                .forEach(name -> reasons.put(
                         name, Objects.requireNonNull(topics.get(name)).reason()));
-        if (!failures.isEmpty()) {
-            throw TopicCopy.failureOf(failures, chosen);
+        if (!reasons.isEmpty()) {
+            throw TopicCopy.failureOf(reasons, chosen);
         }
         run.print("All topics are cut over.");
         return run.shortfalls.exitCode();
@@ -95,6 +106,7 @@ public final class Follow {
             run.console.note("Waiting for topics: this login sees none in the source.");
         }
         open(session, all);
+        long steadyAtMs = Clock.SYSTEM.monotonicMs() + STEADY_MS;
         while (topics.isEmpty() || topics.values().stream().anyMatch(topic -> !ENDS.contains(topic.state()))) {
             List<Flow> flows = CopySession.flowsOf(jobs());
             if (flows.isEmpty()) {
@@ -102,6 +114,9 @@ public final class Follow {
             }
             session.pump.run(flows, true, () -> {
                 printStatus();
+                if (Clock.SYSTEM.monotonicMs() >= steadyAtMs) {
+                    failures.clear();
+                }
                 return changed(steward.newest()).isEmpty();
             });
             Set<String> changed = changed(steward.newest());
@@ -127,7 +142,7 @@ public final class Follow {
                 known.remove(name);
                 run.console.note(name + " was deleted in the source. Its target stays as it is.");
             } else if (sides.move() == MoveState.CUTOVER) {
-                lastFailure = "";
+                failures.remove(name);
                 set(
                         name,
                         Followed.State.CUTTING_OVER,
@@ -176,17 +191,11 @@ public final class Follow {
         }
     }
 
-    /**
-     * A topic stops only if it fails in the same way in two sessions in a row. The first failure can come from a cut-over, or
-     * from a log that has lost records which the next session copies again.
-     */
     private void onFailure(Exception failure) throws IOException {
         String name = CopySession.causeOf(failure, known.values());
         String reason = Reason.of(failure);
-        boolean isRepeated = reason.equals(lastFailure);
-        lastFailure = reason;
         Followed before = name == null ? null : topics.get(name);
-        if (name != null && isRepeated) {
+        if (name != null && failures.merge(name, 1, Integer::sum) >= MAX_FAILURES) {
             stop(name, before == null ? null : before.signature(), reason);
         } else if (name != null || (failure instanceof IOException cause && ClusterRetries.isUnavailable(cause))) {
             run.console.note("Beginning again: " + reason + ".");
@@ -266,15 +275,26 @@ public final class Follow {
         if (nowMs - statusAtMs >= STATUS_EVERY_MS) {
             statusAtMs = nowMs;
             List<String> stopped = namesIn(Set.of(Followed.State.STOPPED, Followed.State.WAITING));
-            long lagMs = topics.values().stream()
-                    .filter(topic -> topic.state() == Followed.State.COPYING)
-                    .mapToLong(Followed::lagMs)
-                    .max()
-                    .orElse(0);
             run.print("Copied "
-                    + jobs().stream().mapToLong(job -> job.tally.records.get()).sum() + " records. Lag: "
-                    + jobs().stream().mapToLong(TopicJob::lag).sum() + " offsets, " + Phrases.duration(lagMs) + "."
+                    + jobs().stream().mapToLong(job -> job.tally.records.get()).sum() + " records. " + lag()
                     + (stopped.isEmpty() ? "" : " Stopped: " + Phrases.list(stopped) + "."));
         }
+    }
+
+    private String lag() {
+        List<String> unknown = new ArrayList<>();
+        long offsets = 0;
+        long lagMs = 0;
+        for (var each : topics.entrySet()) {
+            OptionalLong ofTopic = each.getValue().lagOffsets();
+            if (ofTopic.isEmpty() && each.getValue().state() != Followed.State.CUT_OVER) {
+                unknown.add(each.getKey());
+            }
+            offsets += ofTopic.orElse(0);
+            lagMs = Math.max(lagMs, each.getValue().lagMs().orElse(0));
+        }
+        return unknown.isEmpty()
+                ? "Lag: " + offsets + " offsets, " + Phrases.duration(lagMs) + "."
+                : "The lag of " + Phrases.list(unknown) + " is not known.";
     }
 }

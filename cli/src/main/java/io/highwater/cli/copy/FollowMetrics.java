@@ -44,7 +44,7 @@ final class FollowMetrics implements AutoCloseable {
         server.start();
     }
 
-    /** A topic that was never opened has no lag, because nobody knows it. */
+    /** A lag that is not known has no series. */
     private static String scrape(Map<String, Followed> topics, long groupsAgeMs) {
         PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         Gauge.builder("highwater.copy.groups.age.seconds", () -> groupsAgeMs / 1e3)
@@ -57,14 +57,16 @@ final class FollowMetrics implements AutoCloseable {
                                     : 0)
                     .tag("topic", name)
                     .register(registry);
+            topic.lagOffsets()
+                    .ifPresent(offsets -> Gauge.builder("highwater.copy.lag.offsets", () -> offsets)
+                            .tag("topic", name)
+                            .register(registry));
+            topic.lagMs()
+                    .ifPresent(ms -> Gauge.builder("highwater.copy.lag.seconds", () -> ms / 1e3)
+                            .tag("topic", name)
+                            .register(registry));
             TopicJob job = topic.job();
             if (job != null && topic.state() != Followed.State.CUT_OVER) {
-                Gauge.builder("highwater.copy.lag.offsets", job::lag)
-                        .tag("topic", name)
-                        .register(registry);
-                Gauge.builder("highwater.copy.lag.seconds", () -> topic.lagMs() / 1e3)
-                        .tag("topic", name)
-                        .register(registry);
                 registry.counter("highwater.copy.records", "topic", name).increment((double) job.tally.records.get());
             }
         });

@@ -1,6 +1,8 @@
 package io.highwater.cli.copy;
 
 import io.highwater.scheduling.Clock;
+import java.util.List;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,14 +29,24 @@ record Followed(
         CUT_OVER
     }
 
-    /** Since the target last had all that the source had. */
-    long lagMs() {
+    /** Empty unless each partition of the source has just named its end. */
+    OptionalLong lagOffsets() {
         long nowMs = Clock.SYSTEM.wallMs();
-        return job == null
-                ? 0
-                : job.flows.stream()
-                        .mapToLong(flow -> nowMs - Math.max(flow.firstMs, flow.written.sinceMs()))
-                        .max()
-                        .orElse(0);
+        List<Lag> lags = lags();
+        return state == State.COPYING && lags.stream().allMatch(lag -> lag.isKnownAt(nowMs))
+                ? OptionalLong.of(lags.stream().mapToLong(Lag::offsets).sum())
+                : OptionalLong.empty();
+    }
+
+    /** Since the target last had all that the source had. Empty if the topic was never opened, or is cut over. */
+    OptionalLong lagMs() {
+        long nowMs = Clock.SYSTEM.wallMs();
+        return lags().stream().mapToLong(lag -> nowMs - lag.wholeAtMs()).max();
+    }
+
+    private List<Lag> lags() {
+        return job == null || state == State.CUT_OVER
+                ? List.of()
+                : job.flows.stream().map(flow -> flow.lag).toList();
     }
 }

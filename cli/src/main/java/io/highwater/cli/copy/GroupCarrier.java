@@ -21,7 +21,6 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -31,6 +30,9 @@ import org.apache.kafka.common.protocol.Errors;
 final class GroupCarrier {
     /** A consumer that chooses its partitions itself is no member. So long its group counts as active after a commit. */
     private static final long ACTIVE_MS = 60_000;
+
+    static final String HIDDEN_GROUPS =
+            "this login lacks Describe on the source's cluster, so it may not see all groups";
 
     private final ClusterAccess target;
     private final Admin committer;
@@ -43,8 +45,12 @@ final class GroupCarrier {
 
     private record Key(String group, TopicPartition partition) {}
 
-    /** Where a partition of the source goes, and where that log ends. */
-    record Destination(TopicPartition partition, long end) {}
+    /**
+     * Where a partition of the source goes, and where that log ends.
+     *
+     * @param hasMissed whether the source has deleted records before they were copied
+     */
+    record Destination(TopicPartition partition, long end, boolean hasMissed) {}
 
     /** What a round has found, with a sentence for each group. */
     static final class Outcome {
@@ -54,7 +60,10 @@ final class GroupCarrier {
         /** These are behind the source, and cannot be set. */
         final List<String> blocked = new ArrayList<>();
 
-        /** These are ahead of the source, and nothing shows that their consumers have got there. */
+        /** These keep offsets that are further in the target. */
+        final SortedSet<String> further = new TreeSet<>();
+
+        /** These are ahead of the source, and may have skipped records. */
         final List<String> ahead = new ArrayList<>();
     }
 
@@ -70,8 +79,7 @@ final class GroupCarrier {
         for (Flow flow : CopySession.flowsOf(jobs)) {
             all.put(
                     flow.source.topicPartition(),
-                    new Destination(
-                            new TopicPartition(flow.job.target.name(), flow.source.partition()), flow.written.next()));
+                    new Destination(flow.target().topicPartition(), flow.written.next(), flow.written.hasMissed()));
         }
         return all;
     }
@@ -91,9 +99,13 @@ final class GroupCarrier {
         Map<String, GroupOffsets> present = GroupOffsets.read(target, wanted::containsKey, topics, false);
         noticeCommits(present);
         Outcome outcome = new Outcome();
+        Set<TopicPartition> incomplete = destinations.values().stream()
+                .filter(Destination::hasMissed)
+                .map(Destination::partition)
+                .collect(Collectors.toSet());
         Map<String, Map<TopicPartition, OffsetAndMetadata>> changes = new TreeMap<>();
-        wanted.forEach((group, offsets) ->
-                changes.put(group, changesOf(group, offsets, present.getOrDefault(group, GroupOffsets.NONE), outcome)));
+        wanted.forEach((group, offsets) -> changes.put(
+                group, changesOf(group, offsets, present.getOrDefault(group, GroupOffsets.NONE), incomplete, outcome)));
         changes.values().removeIf(offsets -> offsets.isEmpty() || isDryRun);
         Map<String, KafkaFuture<Void>> commits = new TreeMap<>();
         changes.forEach((group, offsets) -> commits.put(
@@ -106,10 +118,9 @@ final class GroupCarrier {
                 each.getValue().get();
             } catch (ExecutionException e) {
                 outcome.equal.remove(group);
-                if (!(e.getCause() instanceof PolicyViolationException)) { // else a cut-over has begun
-                    outcome.blocked.add("the offsets of the group " + group + " cannot be set: "
-                            + Reason.of(Errors.maybeUnwrapException(e)));
-                }
+                outcome.further.remove(group);
+                outcome.blocked.add("the offsets of the group " + group + " cannot be set: "
+                        + Reason.of(Errors.maybeUnwrapException(e)));
                 offsets.keySet().forEach(partition -> seen.remove(new Key(group, partition))); // some may be set
                 continue;
             }
@@ -140,7 +151,11 @@ final class GroupCarrier {
 
     /** An offset goes back only if this has set it, as after a reset in the source. A consumer's commit has a leader epoch. */
     private Map<TopicPartition, OffsetAndMetadata> changesOf(
-            String group, Map<TopicPartition, OffsetAndMetadata> wanted, GroupOffsets present, Outcome outcome) {
+            String group,
+            Map<TopicPartition, OffsetAndMetadata> wanted,
+            GroupOffsets present,
+            Set<TopicPartition> incomplete,
+            Outcome outcome) {
         boolean isActive = present.hasMembers() || activeUntilMs.containsKey(group);
         Map<TopicPartition, OffsetAndMetadata> changes = new HashMap<>();
         boolean isEqual = true;
@@ -156,6 +171,9 @@ final class GroupCarrier {
                     outcome.ahead.add("The group " + group + " keeps its offset " + now.offset() + " of "
                             + each.getKey() + ", which is " + offset
                             + " in the source. Reset it if it has not read those records.");
+                } else if (incomplete.contains(each.getKey())) {
+                    outcome.ahead.add("The group " + group + " has read " + each.getKey()
+                            + " in the target, which lacks records that the source deleted before they were copied.");
                 }
                 isEqual = false;
             }
@@ -164,8 +182,8 @@ final class GroupCarrier {
             outcome.blocked.add(
                     "the group " + group + " is behind its offsets in the source, but is active in the target");
             changes.clear();
-        } else if (isEqual) {
-            outcome.equal.add(group);
+        } else {
+            (isEqual ? outcome.equal : outcome.further).add(group);
         }
         return changes;
     }

@@ -133,10 +133,9 @@ final class Resumption {
         long sinceMs = !resumes
                 ? Flow.Progress.UNREAD
                 : isShorter ? firstMs : marks().mapToLong(Mark::sinceMs).min().orElse(0);
-        boolean hasMissed =
-                resumes && marks().anyMatch(mark -> mark.is(Mark.Flag.MISSED)) && job.move == MoveState.NONE;
+        boolean hasMissed = resumes && marks().anyMatch(mark -> mark.is(Mark.Flag.MISSED));
         boolean isDoubted = resumes && marks().anyMatch(mark -> mark.is(Mark.Flag.DOUBTED));
-        if (hasMissed) {
+        if (hasMissed && job.move == MoveState.NONE) {
             shortfalls.add(
                     "Records of " + source.topicPartition() + " were deleted before an earlier run could copy them.");
         }
@@ -148,7 +147,7 @@ final class Resumption {
         Flow flow =
                 new Flow(job, source, outlets, new Flow.Progress(first, epoch, sinceMs, hasMissed, isDoubted), firstMs);
         if (resumes && next() < first && job.sides.sourceSettings() != null && job.sides.maySourceBeCompacted()) {
-            var unused = flow.doubts(next()); // the first record of a time may have been compacted away
+            flow.onGapAtStart(next());
         }
         return flow;
     }

@@ -86,6 +86,8 @@ final class Steward implements AutoCloseable {
                                             sides -> sides.request().source(), Sides::signature)));
                     found.addAll(carry(groups));
                     carriedAtMs = found.isEmpty() ? startMs : carriedAtMs;
+                    found.addAll(purge(new LogStarts(run.from, writers)));
+
                 } catch (IOException e) {
                     found.add(Reason.of(e));
                 }
@@ -110,7 +112,20 @@ final class Steward implements AutoCloseable {
                 group -> true,
                 jobs.stream().map(job -> job.source.name()).collect(Collectors.toSet()),
                 false);
-        return groups.carry(ofSource, GroupCarrier.destinationsOf(jobs), false).blocked;
+        List<String> blocked = groups.carry(ofSource, GroupCarrier.destinationsOf(jobs), false).blocked;
+        if (!run.from.mayDescribe()) {
+            blocked.add(GroupCarrier.HIDDEN_GROUPS);
+        }
+        return blocked;
+    }
+
+    /** Only the cut-over deletes from other targets, which until then may be the only copy left of what a mistake has deleted. */
+    private List<String> purge(LogStarts starts) throws IOException, InterruptedException {
+        List<Flow> flows = CopySession.flowsOf(
+                moves.get().stream().filter(TopicJob::isPurged).toList());
+        return starts.advance(starts.laterInSource(flows)).stream()
+                .map(flow -> flow.job.target.name() + " keeps growing, because this login lacks Delete on it")
+                .toList();
     }
 
     @Override

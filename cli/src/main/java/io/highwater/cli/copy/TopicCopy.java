@@ -59,7 +59,7 @@ public final class TopicCopy {
         if (!failures.isEmpty()) {
             throw noted(failures, chosen, run);
         }
-        return isDryRun ? 0 : exitCode;
+        return exitCode;
     }
 
     static IOException failureOf(SortedMap<String, String> failures, ChosenTopics chosen) {
@@ -105,14 +105,10 @@ public final class TopicCopy {
         jobs.forEach(this::report);
     }
 
-    /** Transactions that have begun after the run hold back nothing that was asked for. */
     private void report(TopicJob job) {
         var logs = CopySession.byPartition(job.bounds);
-        for (Flow flow : job.flows) {
-            long wanted =
-                    Math.min(Objects.requireNonNull(logs.get(flow.source)).highWatermark(), job.request.endOffset());
-            run.shortfalls.onEnd(flow.source.topicPartition(), flow.written.next(), wanted);
-        }
+        job.flows.forEach(
+                flow -> run.onEnd(job.request, Objects.requireNonNull(logs.get(flow.source)), flow.written.next()));
         long leftOut = job.tally.leftOut.get();
         run.print("Copied " + job.tally.records + " records (" + Phrases.size(job.tally.bytes.get()) + ") from "
                 + job.source.name() + " to " + job.target.name()

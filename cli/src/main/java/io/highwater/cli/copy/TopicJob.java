@@ -56,8 +56,13 @@ final class TopicJob {
         this.isFromTarget = CopyNames.producers(/* source= */ target, /* target= */ source);
     }
 
+    /** Whether it moves a repartition topic of Kafka Streams, whose job deletes the records that it has processed. */
+    boolean isPurged() {
+        return move != MoveState.NONE && source.name().endsWith("-repartition");
+    }
+
     /** How many offsets of the source are still to be copied. */
-    long lag() {
+    long remaining() {
         return flows.stream()
                 .mapToLong(flow -> Math.max(0, flow.sourceEnd - flow.written.next()))
                 .sum();
@@ -69,7 +74,7 @@ final class TopicJob {
         flags.put(Mark.Flag.KEPT, keepsOffsets);
         flags.put(Mark.Flag.MOVED, hasMoved);
         flags.put(Mark.Flag.FINISHED, isFinished);
-        flags.put(Mark.Flag.MISSED, ahead.hasMissed() && !isFinished);
+        flags.put(Mark.Flag.MISSED, ahead.hasMissed() && !(isFinished && move == MoveState.NONE));
         flags.put(Mark.Flag.DOUBTED, ahead.isDoubted() && !(isFinished && request.isForced()));
         flags.values().removeIf(isSet -> !isSet);
         return new Mark(
@@ -104,7 +109,7 @@ final class TopicJob {
         String offsets = "Offsets " + from + " to " + (to - 1) + " of " + partition.topicPartition();
         if (move == MoveState.NONE) {
             run.shortfalls.add(offsets + " were deleted before they could be copied.");
-        } else { // a move is to end with what the source has then
+        } else { // a move is to end with what the source has then, so only a consumer of the target can miss them
             run.console.note(offsets + " are skipped, because the source has deleted them already.");
         }
     }

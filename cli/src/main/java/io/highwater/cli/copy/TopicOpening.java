@@ -221,6 +221,13 @@ final class TopicOpening {
         if (session.isDryRun) {
             run.print("Would copy up to " + plan.offsets() + " records from " + request.source() + " to "
                     + request.target() + ".");
+            for (int index = 0; session.move == MoveState.NONE && index < sources.size(); index++) {
+                LogBounds log = plan.bounds().get(index);
+                run.onEnd(request, log, plan.ends().get(index));
+                if (job.isPresent() && plan.first().get(index) < log.start()) {
+                    job.get().onDeleted(log.partition(), plan.first().get(index), log.start());
+                }
+            }
         }
         return job;
     }

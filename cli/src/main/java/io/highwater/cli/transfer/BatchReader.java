@@ -66,7 +66,8 @@ public final class BatchReader {
             boolean isDeleted,
             long firstGap,
             EpochMark last,
-            long stable) {
+            long stable,
+            long highWatermark) {
         public boolean isEmpty() {
             return next == from;
         }
@@ -198,7 +199,14 @@ public final class BatchReader {
                             + ", but was read up to " + range.from());
         }
         return new Chunk(
-                List.of(), range.from(), Math.min(log.start(), range.to()), true, NO_GAP, EpochMark.NONE, log.stable());
+                List.of(),
+                range.from(),
+                Math.min(log.start(), range.to()),
+                true,
+                NO_GAP,
+                EpochMark.NONE,
+                log.stable(),
+                log.highWatermark());
     }
 
     private static Chunk chunkOf(
@@ -234,6 +242,7 @@ public final class BatchReader {
         EpochMark mark = last == null
                 ? EpochMark.NONE
                 : new EpochMark(last.partitionLeaderEpoch(), Math.min(last.nextOffset(), next));
-        return new Chunk(batches, range.from(), next, false, firstGap, mark, data.lastStableOffset());
+        return new Chunk(
+                batches, range.from(), next, false, firstGap, mark, data.lastStableOffset(), data.highWatermark());
     }
 }

@@ -17,6 +17,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
@@ -94,8 +95,28 @@ public record ClusterAccess(ClusterConnection connection, String id, Admin admin
         return retries.call("list the topics", () -> admin.listTopics().names().get());
     }
 
-    /** If not, the cluster lists only the groups that the login may describe. */
-    public boolean mayListAllGroups() throws IOException, InterruptedException {
+    /** Of the largest replica of each partition, without what is only in tiered storage. */
+    public Map<TopicPartition, Long> logSizes() throws IOException, InterruptedException {
+        return retries.call(
+                "read the sizes of the logs",
+                () ->
+                        admin
+                                .describeLogDirs(
+                                        brokers().stream().map(Node::id).toList())
+                                .allDescriptions()
+                                .get()
+                                .values()
+                                .stream()
+                                .flatMap(directories -> directories.values().stream())
+                                .flatMap(directory -> directory.replicaInfos().entrySet().stream())
+                                .collect(Collectors.toMap(
+                                        Map.Entry::getKey,
+                                        each -> each.getValue().size(),
+                                        Math::max)));
+    }
+
+    /** Without this right, the cluster lists only the groups that the login may describe. */
+    public boolean mayDescribe() throws IOException, InterruptedException {
         Set<AclOperation> rights = retries.call(
                 "describe the cluster",
                 () -> admin.describeCluster(new DescribeClusterOptions().includeAuthorizedOperations(true))

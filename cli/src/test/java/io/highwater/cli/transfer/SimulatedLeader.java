@@ -96,6 +96,7 @@ final class SimulatedLeader implements TargetLogs {
                             false,
                             BatchReader.NO_GAP,
                             EpochMark.NONE,
+                            highWatermark,
                             highWatermark));
         }
         if (++polls >= POLLS_UNTIL_SETTLED) {
