@@ -2,15 +2,24 @@ package io.highwater.cli;
 
 import io.highwater.cli.apply.Apply;
 import io.highwater.cli.apply.ClusterFile;
+import io.highwater.cli.apply.ClusterFiles;
 import io.highwater.cli.balance.BalanceClient;
+import java.nio.file.Path;
 import java.util.Map;
+import java.util.Set;
 
 /** {@code highwater apply}. */
 final class ApplyCommand extends Command {
     private final ClusterOptions cluster = new ClusterOptions(this, ClusterOptions.LOCAL);
     private final Option<Boolean> dryRun = flag("--dry-run", "print the differences, and change nothing");
-    private final Option<Boolean> dropRecords =
-            flag("--allow-dropping-records", "accept settings that delete records, such as a shorter retention");
+    private final Option<Boolean> prune =
+            flag("--prune", "remove the ACLs, quotas and users that the files own, and do not have");
+    private final Option<Boolean> dropRecords = flag(
+            "--allow-dropping-records",
+            "accept changes that delete or endanger records, such as a shorter retention or fewer replicas");
+    private final Option<String> lockOut = text(
+            "--allow-locking-out PRINCIPAL",
+            "accept that it loses what a node or this command would need; can be repeated");
     private final Option<Boolean> moveKeys =
             flag("--allow-moving-keys", "accept more partitions, which send keys to other partitions");
     private final Option<Boolean> noWait = flag("--no-wait", "do not wait for the moves of a new replication factor");
@@ -20,9 +29,9 @@ final class ApplyCommand extends Command {
                 Jvm.BRIEF,
                 "ERROR",
                 "apply",
-                "FILE",
-                "make topics, ACLs and quotas match a YAML file; - is standard input",
-                "0 if the cluster matches the file, 1 for a mistake or a failure, 3 if differences remain");
+                "FILE...",
+                "make a cluster match YAML files, or those in a folder; - is standard input",
+                "0 if the cluster matches the files, 1 for a mistake or a failure, 3 if differences remain");
     }
 
     @Override
@@ -38,11 +47,20 @@ final class ApplyCommand extends Command {
 
     @Override
     int run() throws WrongUsageException, InterruptedException {
-        String name = operands.get(0);
-        ClusterFile file =
-                name.equals("-") ? ClusterFile.read(shell.in(), "standard input") : ClusterFile.read(Values.path(name));
-        Apply.Options options =
-                new Apply.Options(dryRun.isGiven(), !noWait.isGiven(), dropRecords.isGiven(), moveKeys.isGiven());
+        ClusterFiles files = new ClusterFiles();
+        for (String name : operands) {
+            files = name.equals("-")
+                    ? files.add(shell.in(), "standard input", Path.of(""))
+                    : files.add(Values.path(name));
+        }
+        ClusterFile file = files.result();
+        Apply.Options options = new Apply.Options(
+                dryRun.isGiven(),
+                !noWait.isGiven(),
+                prune.isGiven(),
+                dropRecords.isGiven(),
+                moveKeys.isGiven(),
+                Set.copyOf(lockOut.values()));
         try {
             return Apply.run(file, options, cluster.namedOrLocal(!dryRun.isGiven(), Map.of()), out, err);
         } catch (BalanceClient.Failure e) {

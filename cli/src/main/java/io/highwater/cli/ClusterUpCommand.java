@@ -2,7 +2,7 @@ package io.highwater.cli;
 
 import io.highwater.broker.boot.Reason;
 import io.highwater.broker.boot.StartRefusedException;
-import io.highwater.cli.apply.ClusterFile;
+import io.highwater.cli.apply.ClusterFiles;
 import io.highwater.cli.local.BackgroundNodes;
 import io.highwater.cli.local.ClusterAuthority;
 import io.highwater.cli.local.ClusterFolder;
@@ -14,7 +14,6 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** {@code highwater cluster up}. */
@@ -69,12 +68,13 @@ final class ClusterUpCommand extends ClusterStep {
     private byte[] checked(Path file, ClusterFolder folder, int nodes) {
         byte[] content;
         try (InputStream in = Files.newInputStream(file)) {
-            content = in.readNBytes(ClusterFile.MAX_BYTES + 1); // enough for it to refuse a larger one
+            content = in.readNBytes(ClusterFiles.MAX_BYTES + 1); // enough for it to refuse a larger one
         } catch (IOException e) {
             throw new StartRefusedException("cannot read " + file + ": " + Reason.of(e), e);
         }
-        FilePreparation preparation =
-                new FilePreparation(List.of(ClusterFile.read(new ByteArrayInputStream(content), file.toString())));
+        FilePreparation preparation = new FilePreparation(new ClusterFiles()
+                .add(new ByteArrayInputStream(content), file.toString(), folder.path())
+                .result());
         preparation.checkBrokers(nodes);
         if (folder.nodes() == 0 && !secure.isGiven()) {
             preparation.checkSettings(Values.settings(set));

@@ -15,7 +15,7 @@ final class ExportCommand extends Command {
                 "ERROR",
                 "export",
                 "",
-                "print the topics, ACLs and quotas of a cluster as a file for apply",
+                "print the topics, users, ACLs, quotas and defaults of a cluster as a file for apply",
                 "0 if the file is whole, 1 if the cluster refuses or does not answer");
     }
 

@@ -36,8 +36,8 @@ record ImageNode(
     static ImageNode of(ImageSettings settings) {
         ImageFormat format = settings.format();
         BrokerConfig config = settings.config(format);
-        List<ClusterFile> files = settings.preparingFiles();
-        return new ImageNode(settings, format, config, files.isEmpty() ? null : FilePreparation.ofNode(files, config));
+        ClusterFile files = settings.preparingFiles();
+        return new ImageNode(settings, format, config, files == null ? null : FilePreparation.ofNode(files, config));
     }
 
     /** Returns the exit code of {@code doctor}. */

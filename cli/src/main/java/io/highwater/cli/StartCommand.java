@@ -68,8 +68,8 @@ final class StartCommand extends Command {
 
     private Broker start(@Nullable Path file, StopRequest stop) {
         BrokerConfig config = node.config();
-        List<ClusterFile> files = PreparingFiles.of(file, Container.IS_ENTRY ? System.getenv() : Map.of());
-        Preparation preparation = files.isEmpty() ? null : FilePreparation.ofNode(files, config);
+        ClusterFile files = PreparingFiles.of(file, Container.IS_ENTRY ? System.getenv() : Map.of());
+        Preparation preparation = files == null ? null : FilePreparation.ofNode(files, config);
         if (format.isGiven()) {
             NodeFormatting.format(config, voters.value);
         }

@@ -123,11 +123,12 @@ final class ClusterReset {
                         GroupIdNotFoundException.class));
     }
 
-    /** Deletes passwords, and makes the ACLs and quotas the declared ones. Those never lapse in between. */
+    /** Deletes the passwords that are not declared, and makes the ACLs and quotas the declared ones. Those never lapse in between. */
     private void resetUsers(Declared declared) {
         List<UserScramCredentialAlteration> passwords = new ArrayList<>();
         await(admin.describeUserScramCredentials().all(), "list the users").forEach((user, description) -> {
-            for (ScramCredentialInfo password : description.credentialInfos()) {
+            for (ScramCredentialInfo password :
+                    declared.users().contains(user) ? List.<ScramCredentialInfo>of() : description.credentialInfos()) {
                 passwords.add(new UserScramCredentialDeletion(user, password.mechanism()));
             }
         });

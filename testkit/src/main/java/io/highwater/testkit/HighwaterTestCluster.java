@@ -2,6 +2,7 @@ package io.highwater.testkit;
 
 import io.highwater.broker.boot.Preparation;
 import io.highwater.cli.apply.ClusterFile;
+import io.highwater.cli.apply.ClusterFiles;
 import io.highwater.cli.prepare.FilePreparation;
 import io.highwater.storage.system.OperatingSystem;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -90,7 +91,8 @@ public final class HighwaterTestCluster implements AutoCloseable {
 
     private HighwaterTestCluster(Builder builder) {
         Declared named = new Declared(builder.declaredTopics());
-        ClusterFile file = builder.file;
+        ClusterFile file =
+                builder.file == null ? null : FileForTests.of(builder.file, builder.brokers, builder.settingsOfFirst());
         this.declared = file == null ? named : named.with(file, TestSettings.defaultPartitions(builder.settings));
         this.preparation = file == null ? null : builder.preparation(file);
         this.network = new TestNetwork(connected, builder.isKafka3);
@@ -773,19 +775,25 @@ public final class HighwaterTestCluster implements AutoCloseable {
         }
 
         /**
-         * Prepares the cluster with a file of {@code highwater apply}. Its topics, ACLs and quotas exist from the start,
-         * and {@link HighwaterTestCluster#reset} keeps them.
+         * Prepares the cluster with a file or a folder of {@code highwater apply}. All that it has exists from the start,
+         * and {@link HighwaterTestCluster#reset} keeps that. What this cluster cannot have is capped or skipped, and logged.
          *
          * @throws io.highwater.broker.boot.StartRefusedException with the line and cause of each mistake
          */
         public Builder apply(Path yaml) {
-            return apply(ClusterFile.read(yaml));
+            return apply(new ClusterFiles().add(yaml).result());
         }
 
         /** As {@link #apply(Path)}, with a file that is named as {@code classpath:NAME} or {@code file:PATH}. */
         public Builder apply(String location) {
             try (InputStream yaml = SettingTexts.open(location)) {
-                return apply(ClusterFile.read(yaml, location));
+                return apply(new ClusterFiles()
+                        .add(
+                                yaml,
+                                location,
+                                Path.of(location.startsWith("file:") ? location.substring("file:".length()) : "")
+                                        .resolveSibling(""))
+                        .result());
             } catch (IOException e) {
                 throw new IllegalArgumentException("cannot read " + location + ": " + e.getMessage(), e);
             }
@@ -800,12 +808,15 @@ public final class HighwaterTestCluster implements AutoCloseable {
         }
 
         private Preparation preparation(ClusterFile read) {
-            FilePreparation preparation = new FilePreparation(List.of(read));
-            preparation.checkBrokers(brokers);
-            Map<String, String> ofFirst = new HashMap<>(settings);
-            ofFirst.putAll(settingsOfBroker.getOrDefault(1, Map.of()));
-            preparation.checkSettings(ofFirst);
+            FilePreparation preparation = new FilePreparation(read);
+            preparation.checkSettings(settingsOfFirst());
             return preparation;
+        }
+
+        private Map<String, String> settingsOfFirst() {
+            Map<String, String> all = new HashMap<>(settings);
+            all.putAll(settingsOfBroker.getOrDefault(1, Map.of()));
+            return all;
         }
 
         /** The port for clients of each broker. By default, or with 0, it is any free one. */

@@ -32,6 +32,10 @@ public final class StartingBroker {
         return node.live().current();
     }
 
+    public String clusterId() {
+        return node.identity().clusterId();
+    }
+
     public ControlPlane controlPlane() {
         return node.controlPlane();
     }

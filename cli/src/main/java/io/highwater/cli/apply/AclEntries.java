@@ -1,28 +1,28 @@
 package io.highwater.cli.apply;
 
-import io.highwater.cli.apply.ClusterFile.Acl;
+import io.highwater.cli.apply.Item.Acl;
 import io.highwater.cli.apply.YamlNodes.Field;
 import io.highwater.text.Phrases;
-import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.jspecify.annotations.Nullable;
 
-/** Reads {@code acls}. An entry has one principal, host and resource, and the operations that it allows or denies. */
+/** Reads {@code acls}. An entry has one principal, host and resource, and the operations that it allows or denies; or only a principal. */
 final class AclEntries {
     private static final Set<ResourceType> RESOURCES =
             EnumSet.complementOf(EnumSet.of(ResourceType.UNKNOWN, ResourceType.ANY));
@@ -34,6 +34,11 @@ final class AclEntries {
     private static final List<String> KEYS = Stream.concat(
                     Stream.of("principal", "host", "pattern", "allow", "deny"), RESOURCE_KEYS.stream())
             .toList();
+
+    /** The principals with an entry that allows, and those with an empty one. */
+    final Map<String, Line> granted = new LinkedHashMap<>();
+
+    final Map<String, Line> revoked = new LinkedHashMap<>();
 
     private final YamlNodes yaml;
     private final Mistakes mistakes;
@@ -49,32 +54,73 @@ final class AclEntries {
         return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    List<Acl> read(Field all) {
-        yaml.list(all).forEach(this::readEntry);
+    List<Acl> all() {
         return List.copyOf(acls.values());
     }
 
-    private void readEntry(Field entry) {
-        Map<String, Field> fields = yaml.mapping(new Field("an ACL", entry.line(), entry.value()), KEYS);
+    void read(Field entry) {
+        Map<String, Field> fields = yaml.mapping(entry.named("an ACL"), KEYS);
         String principal = principal(fields.get("principal"), entry);
+        if (fields.size() == 1 && principal != null) {
+            if (principal.equals(Ownership.EVERYONE)) {
+                mistakes.add(
+                        entry.line(), "only files that are the whole cluster can remove the rules of " + principal);
+            }
+            revoked.putIfAbsent(principal, entry.line());
+            return;
+        }
         String host = fields.containsKey("host") ? yaml.text(fields.get("host")) : "*";
         ResourcePattern resource = resource(fields, entry);
-        List<Field> operations = new ArrayList<>();
-        Stream.of("allow", "deny")
-                .map(fields::get)
-                .filter(Objects::nonNull)
-                .forEach(field -> operations.addAll(yaml.oneOrMore(field)));
-        if (operations.isEmpty()) {
+        if (!fields.containsKey("allow") && !fields.containsKey("deny")) {
             mistakes.add(entry.line(), "an ACL needs operations in allow or deny");
+        } else if (fields.containsKey("allow") && principal != null && !principal.equals(Ownership.EVERYONE)) {
+            granted.putIfAbsent(principal, entry.line());
         }
-        for (Field field : operations) {
+        for (Field field : Stream.of("allow", "deny")
+                .flatMap(key -> yaml.oneOrMore(fields.get(key)).stream())
+                .toList()) {
             AclOperation operation = constant(field, "operation", OPERATIONS);
             if (principal != null && host != null && resource != null && operation != null) {
                 AclPermissionType permission = AclPermissionType.fromString(field.key());
                 AclBinding binding =
                         new AclBinding(resource, new AccessControlEntry(principal, host, operation, permission));
                 acls.putIfAbsent(binding, new Acl(binding, entry.line()));
+                Optional.ofNullable(DeadRules.of(binding))
+                        .ifPresent(why -> mistakes.add(entry.line(), "this ACL can match nothing: " + why));
             }
+        }
+    }
+
+    /** After all files. One file may allow and deny the same, as the cluster that it was exported from does. */
+    void checkContradictions(List<Item.Quota> quotas) {
+        for (Acl acl : acls.values()) {
+            AccessControlEntry entry = acl.binding().entry();
+            if (entry.permissionType() == AclPermissionType.ALLOW) {
+                checkRevoked(entry.principal(), acl.line());
+                for (AclOperation operation : List.of(entry.operation(), AclOperation.ALL)) {
+                    Acl deny = acls.get(new AclBinding(
+                            acl.binding().pattern(),
+                            new AccessControlEntry(
+                                    entry.principal(), entry.host(), operation, AclPermissionType.DENY)));
+                    if (deny != null && !deny.line().file().equals(acl.line().file())) {
+                        mistakes.add(acl.line(), "this allows what " + deny.line() + " denies");
+                    }
+                }
+            }
+        }
+        for (Item.Quota quota : quotas) {
+            Optional.ofNullable(quota.entity().entries().get(ClientQuotaEntity.USER))
+                    .ifPresent(user -> checkRevoked(Ownership.USER + user, quota.line()));
+        }
+    }
+
+    private void checkRevoked(String principal, Line line) {
+        Line revoking = revoked.get(principal);
+        if (revoking != null) {
+            mistakes.add(
+                    line,
+                    "this is for " + Phrases.cut(principal) + ", which the empty entry in " + revoking.from(line)
+                            + " revokes");
         }
     }
 
@@ -83,11 +129,12 @@ final class AclEntries {
             mistakes.add(entry.line(), "an ACL needs a principal, such as User:alice");
             return null;
         }
-        String principal = name(field);
-        if (principal != null && !principal.contains(":")) {
-            mistakes.add(field.line(), "a principal needs its type, as in " + Phrases.quoted("User:" + principal));
+        String principal = yaml.text(field);
+        String mistake = principal == null ? null : DeadRules.ofPrincipal(principal);
+        if (mistake != null) {
+            mistakes.add(field.line(), mistake);
         }
-        return principal;
+        return mistake == null ? principal : null;
     }
 
     private @Nullable ResourcePattern resource(Map<String, Field> fields, Field entry) {
@@ -98,7 +145,10 @@ final class AclEntries {
                 .toList();
         Field field = types.size() == 1 ? fields.get(word(types.get(0))) : null;
         if (field == null) {
-            mistakes.add(entry.line(), "an ACL needs exactly one of " + String.join(", ", RESOURCE_KEYS));
+            mistakes.add(
+                    entry.line(),
+                    "an ACL needs exactly one of " + String.join(", ", RESOURCE_KEYS)
+                            + ", unless it has only a principal, which revokes that");
             return null;
         }
         String name = name(field);

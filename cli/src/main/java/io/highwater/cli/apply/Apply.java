@@ -2,58 +2,77 @@ package io.highwater.cli.apply;
 
 import io.highwater.broker.boot.Reason;
 import io.highwater.broker.boot.StartRefusedException;
-import io.highwater.cli.apply.ChangeRequests.Refusal;
-import io.highwater.cli.apply.Differences.Change;
+import io.highwater.cli.apply.Item.Change;
 import io.highwater.cli.balance.BalanceClient;
 import io.highwater.cli.client.ClusterConnection;
 import io.highwater.scheduling.Clock;
 import io.highwater.scheduling.Retry;
 import io.highwater.text.Phrases;
+import java.io.IOException;
 import java.io.PrintStream;
-import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.ExecutionException;
 import java.util.function.Predicate;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.common.Node;
-import org.apache.kafka.common.errors.TopicExistsException;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.protocol.Errors;
 
 /**
  * One run of {@code apply}. It validates all changes before the first. Each is whole by itself, and the next run finds
  * the rest, so it can be killed at any moment.
  */
 public final class Apply {
-    /** A dry run has found differences, or a change is not finished. */
+    /** A dry run has found differences, or some remain. */
     private static final int DIFFERS = 3;
 
     private static final long POLL_MS = 200;
 
-    /** The flags of the command. */
-    public record Options(boolean dryRun, boolean waits, boolean mayDropRecords, boolean mayMoveKeys) {}
+    /**
+     * The flags of the command.
+     *
+     * @param mayLockOut principals
+     */
+    public record Options(
+            boolean dryRun,
+            boolean waits,
+            boolean prunes,
+            boolean mayDropRecords,
+            boolean mayMoveKeys,
+            Set<String> mayLockOut) {}
 
     private final ClusterFile file;
     private final Options options;
     private final ClusterConnection connection;
     private final ContentsReader reader;
-    private final Admin admin;
+    private final BatchSender sender;
     private final PrintStream out;
     private final PrintStream err;
+
+    /** Those that this run sets. */
+    private final Map<Item.User, String> passwords = new LinkedHashMap<>();
 
     private Apply(
             ClusterFile file,
             Options options,
             ClusterConnection connection,
             ContentsReader reader,
-            Admin admin,
             PrintStream out,
             PrintStream err) {
         this.file = file;
         this.options = options;
         this.connection = connection;
         this.reader = reader;
-        this.admin = admin;
+        this.sender = new BatchSender(
+                request -> reader.questions.broker().change(request, connection.timeoutMs()),
+                connection.timeoutMs(),
+                err::println);
         this.out = out;
         this.err = err;
     }
@@ -62,52 +81,55 @@ public final class Apply {
     public static int run(
             ClusterFile file, Options options, ClusterConnection connection, PrintStream out, PrintStream err)
             throws InterruptedException {
-        List<Node> brokers = connection.confirm(err::println).brokers();
-        Admin admin = connection.admin();
-        try (ContentsReader reader = new ContentsReader(connection, brokers)) {
-            return new Apply(file, options, connection, reader, admin, out, err).run();
-        } catch (ExecutionException e) {
-            throw connection.failure(e);
-        } finally {
-            admin.close(Duration.ZERO);
+        file.notes().forEach(err::println);
+        ClusterConnection.Cluster cluster = connection.confirm(err::println);
+        file.checkCluster(cluster.id());
+        try (ContentsReader reader = new ContentsReader(connection, cluster.brokers())) {
+            return new Apply(file, options, connection, reader, out, err).run();
+        } catch (IOException e) {
+            throw new StartRefusedException(Phrases.printable("cannot validate the changes: " + Reason.of(e)), e);
         }
     }
 
-    private int run() throws ExecutionException, InterruptedException {
+    private int run() throws IOException, InterruptedException {
         Differences all = validated();
         DifferencesText.lines(all).forEach(out::println);
-        String beyond = DifferencesText.beyond(file, all.cluster, reader.questions.topicNames());
-        if (beyond != null) {
-            out.println(beyond);
-        }
+        Optional.ofNullable(DifferencesText.beyond(file, all.cluster, reader.questions.topicNames()))
+                .ifPresent(out::println);
         if (!all.underWay.isEmpty()) {
             out.println("The replication factor of " + Phrases.list(all.underWay) + " is still being changed.");
         }
-        if (options.dryRun() || (all.isEmpty() && all.underWay.isEmpty())) {
+        if (options.dryRun()) {
+            if (!all.access.uncompared.isEmpty()) {
+                out.println("Passwords are not compared, because no cluster shows them. Each real run sets them.");
+            }
             out.println(
-                    all.isEmpty()
-                            ? (all.underWay.isEmpty() ? "No differences." : "No other differences.")
-                            : DifferencesText.count(all.count(), "difference") + ". Nothing was changed.");
-            return all.isEmpty() && all.underWay.isEmpty() ? 0 : DIFFERS;
+                    all.count() > 0
+                            ? DifferencesText.count(all.count(), "difference") + ". Nothing was changed."
+                            : all.underWay.isEmpty() ? "No differences." : "No other differences.");
+            return all.count() == 0 && all.underWay.isEmpty() ? 0 : DIFFERS;
         }
         try {
             return change(all);
-        } catch (ExecutionException e) {
-            throw stopped(connection.failure(e));
-        } catch (StartRefusedException | BalanceClient.Failure e) {
-            throw stopped(e);
+        } catch (IOException | StartRefusedException | BalanceClient.Failure e) {
+            throw new StartRefusedException(
+                    Reason.of(e) + System.lineSeparator()
+                            + "Some changes may have been made. The next run makes the rest.",
+                    e);
         }
     }
 
-    private Differences validated() throws ExecutionException, InterruptedException {
+    private Differences validated() throws IOException, InterruptedException {
         Retry.Pauses pauses = polls().begin();
         while (true) {
-            Mistakes mistakes = new Mistakes(file.name());
-            Mistakes onlyOfChanges = options.dryRun() ? new Mistakes(file.name()) : mistakes;
+            Mistakes mistakes = new Mistakes();
+            Mistakes onlyOfChanges = options.dryRun() ? new Mistakes() : mistakes;
             Differences all = compare(mistakes);
-            boolean isCurrent = new Validation(requests(true), reader.factors, mistakes, onlyOfChanges).check(all);
+            boolean isCurrent = new Validation(sender, reader, mistakes, onlyOfChanges).check(all, options.prunes());
             if (isCurrent || !pauses.pause()) {
-                checkFlags(all, onlyOfChanges);
+                Lockout lockout = new Lockout(all, options.prunes(), Lockout.ownPrincipal(connection.config()));
+                checkFlags(all, lockout, onlyOfChanges);
+                readPasswords(all.access, lockout, onlyOfChanges);
                 mistakes.throwIfAny();
                 onlyOfChanges.lines().forEach(line -> err.println("Without --dry-run: " + line));
                 return all;
@@ -115,52 +137,81 @@ public final class Apply {
         }
     }
 
-    private void checkFlags(Differences all, Mistakes mistakes) {
-        for (Change change : all.settings) {
-            if (change.loss() != null && !options.mayDropRecords()) {
-                mistakes.add(
-                        change.line(),
-                        DifferencesText.of(change) + ", which " + DifferencesText.loss(change)
-                                + ", needs --allow-dropping-records");
-            }
+    private void checkFlags(Differences all, Lockout lockout, Mistakes mistakes) {
+        String dropping = ", needs --allow-dropping-records";
+        if (!options.mayDropRecords()) {
+            Stream.concat(all.settings.stream(), options.prunes() ? all.surplusSettings.stream() : Stream.empty())
+                    .filter(change -> change.loss() != null)
+                    .forEach(change -> mistakes.add(change.line(), DifferencesText.of(change) + dropping));
+            all.factors.stream()
+                    .filter(factor -> factor.to() < factor.now().maxFactor())
+                    .forEach(
+                            factor -> mistakes.add(factor.topic().line(), DifferencesText.ofFactor(factor) + dropping));
         }
-        for (Differences.Count more : options.mayMoveKeys() ? List.<Differences.Count>of() : all.partitions) {
-            mistakes.add(
-                    more.topic().line(),
-                    DifferencesText.ofPartitions(more) + ", which " + DifferencesText.MOVES_KEYS
-                            + ", needs --allow-moving-keys");
+        if (!options.mayMoveKeys()) {
+            all.partitions.forEach(more -> mistakes.add(
+                    more.topic().line(), DifferencesText.ofPartitions(more) + ", needs --allow-moving-keys"));
+        }
+        for (Lockout.Risk risk : lockout.risks()) {
+            if (!options.mayLockOut().contains(risk.principal())) {
+                mistakes.add(
+                        risk.line(),
+                        risk.principal() + " " + risk.reason() + ". Keep that in the files, or add --allow-locking-out "
+                                + risk.principal());
+            }
         }
     }
 
-    /** Quotas and ACLs come last, because they apply to this command too. */
-    private int change(Differences all) throws ExecutionException, InterruptedException {
-        ChangeRequests requests = requests(false);
-        require(requests.create(all.newTopics, (topic, result) -> {}));
-        require(requests.alter(
-                all.settings.stream().filter(each -> !each.waitsForReplicas()).toList()));
-        require(requests.addPartitions(all.partitions));
-        reader.factors.request(Validation.byId(all.factors));
+    /** A dry run needs no secret of a user that exists. */
+    private void readPasswords(AccessDifferences access, Lockout lockout, Mistakes mistakes) {
+        List<Item.User> users = new ArrayList<>(access.users);
+        for (Item.User user : options.dryRun() ? List.<Item.User>of() : access.uncompared) {
+            if (!lockout.mayBeNodesLogin(user) || options.mayLockOut().contains(user.principal())) {
+                users.add(user);
+            } else {
+                err.println(Phrases.printable(user.line() + ": the password of " + user.name()
+                        + " stays as it is, because the nodes may log in with it; --allow-locking-out "
+                        + user.principal() + " sets it."));
+            }
+        }
+        for (Item.User user : users) {
+            try {
+                passwords.put(user, Objects.requireNonNull(user.password()).read());
+            } catch (IOException e) {
+                mistakes.add(user.line(), "the password of " + user.name() + " is missing: " + e.getMessage());
+            }
+        }
+    }
 
-        Set<String> moving = new TreeSet<>(all.underWay);
-        all.factors.forEach(factor -> moving.add(factor.topic().name()));
-        boolean hasMoved = moving.isEmpty() || (options.waits() && reader.factors.await(moving, err));
+    private int change(Differences all) throws IOException, InterruptedException {
+        ChangeRequests requests = new ChangeRequests(sender, false);
         List<Change> later =
                 all.settings.stream().filter(Change::waitsForReplicas).toList();
+        require(requests.create(all.newTopics));
+        for (List<Change> step : inSafeOrder(
+                all.settings.stream().filter(each -> !each.waitsForReplicas()).toList())) {
+            require(requests.alter(step));
+        }
+        require(requests.addPartitions(all.partitions));
+        reader.factors.request(Validation.byId(all.factors));
+        Set<String> moving = new TreeSet<>(all.underWay);
+        all.factors.forEach(factor -> moving.add(factor.topic().name()));
+
+        boolean hasMoved = moving.isEmpty() || (options.waits() && reader.factors.await(moving, err));
         boolean hasReplicas =
                 later.isEmpty() || (hasMoved && await(Differences::hasReplicas).hasReplicas());
         if (hasReplicas) {
             require(requests.alter(later));
         }
-        require(requests.setQuotas(all.quotas));
-        require(requests.createAcls(all.acls));
-
+        changeAccess(all, requests);
         int postponed = hasReplicas ? 0 : later.size();
-        Differences left = await(now -> now.count() <= postponed);
-        if (left.count() > postponed) {
+        int made = toMake(all) - postponed;
+        Differences left = made == 0 && moving.isEmpty() ? all : await(now -> toMake(now) <= postponed);
+        if (toMake(left) > postponed) {
             throw new StartRefusedException("the cluster has taken all changes, but still differs: "
                     + Phrases.list(DifferencesText.lines(left)));
         }
-        out.println("Made " + DifferencesText.count(all.count() - postponed, "change") + ".");
+        report(all, made, left);
         if (!hasMoved) {
             out.println("The replicas of " + Phrases.list(moving)
                     + " are still moving; highwater balance --status shows how far.");
@@ -168,15 +219,72 @@ public final class Apply {
         if (!hasReplicas) {
             out.println("The new min.insync.replicas of "
                     + Phrases.list(
-                            later.stream().map(each -> each.topic().name()).toList())
+                            later.stream().map(each -> each.resource().name()).toList())
                     + " has to wait until the replicas have moved. Run this command again to set it.");
         }
-        return hasReplicas && (hasMoved || !options.waits()) ? 0 : DIFFERS;
+        return left.count() == 0 && (hasMoved || !options.waits()) ? 0 : DIFFERS;
+    }
+
+    /** A topic gets its own values before a default changes, and returns to a default after that, so none is wrong in between. */
+    private static List<List<Change>> inSafeOrder(List<Change> changes) {
+        Set<String> inherited = changes.stream()
+                .filter(change -> change.resource().isDefault())
+                .map(change -> String.valueOf(SettingValues.inheritedFrom(change.name())))
+                .collect(Collectors.toSet());
+        return List.copyOf(changes.stream()
+                .collect(Collectors.groupingBy(
+                        change -> change.resource().isDefault()
+                                ? 1
+                                : change.to() == null && inherited.contains(change.name()) ? 2 : 0,
+                        TreeMap::new,
+                        Collectors.toList()))
+                .values());
+    }
+
+    /** This comes last, because it applies to this command too. A right that replaces another comes before that goes. */
+    private void changeAccess(Differences all, ChangeRequests requests) throws IOException, InterruptedException {
+        AccessDifferences access = all.access;
+        Map<String, Integer> iterations = Objects.requireNonNullElse(all.cluster.users(), Map.of());
+        if (options.prunes()) {
+            if (all.cluster.brokers() != null && all.cluster.brokers().areHighwater()) {
+                require(requests.alter(PreparedItems.adding(all.surplus())));
+            }
+            require(requests.alter(all.surplusSettings));
+            require(requests.alterQuotas(access.surplusQuotas, true));
+            require(requests.alterUsers(access.surplusUsers, null, iterations));
+        }
+        require(requests.alterQuotas(access.quotas, false));
+        require(requests.alterUsers(List.copyOf(passwords.keySet()), passwords, iterations));
+        require(requests.createAcls(access.acls));
+        require(requests.deleteAcls(options.prunes() ? access.surplusAcls : List.of()));
+    }
+
+    private void report(Differences all, int made, Differences left) {
+        int renewed = passwords.size() - all.access.users.size();
+        if (renewed > 0) {
+            out.println("Set " + DifferencesText.count(renewed, "password") + " again, because no cluster shows them.");
+        }
+        if (made > 0 || left.count() == 0) {
+            out.println(
+                    made > 0 || !all.underWay.isEmpty()
+                            ? "Made " + DifferencesText.count(made, "change") + "."
+                            : "No differences.");
+        }
+        if (!left.surplus().isEmpty()) {
+            out.println("The cluster still has what is marked with -. Add it to the files, or remove it with --prune.");
+        }
+        if (!left.access.withoutPassword.isEmpty()) {
+            out.println("The cluster still lacks the users that have no password in the files.");
+        }
+    }
+
+    private int toMake(Differences all) {
+        return all.changes() + (options.prunes() ? all.surplus().size() : 0);
     }
 
     /** Compares until the broker shows this, or the client's timeout is over. What new ACLs hide is no difference. */
     private Differences await(Predicate<Differences> isShown) throws InterruptedException {
-        return polls().until(() -> compare(new Mistakes(file.name())), isShown);
+        return polls().until(() -> compare(new Mistakes()), isShown);
     }
 
     private Retry polls() {
@@ -184,29 +292,23 @@ public final class Apply {
     }
 
     private Differences compare(Mistakes mistakes) throws InterruptedException {
+        Set<String> groups = new TreeSet<>(file.groups().keySet());
+        if (file.owned().whole() != null) {
+            groups.addAll(Objects.requireNonNullElse(reader.questions.groupsWithSettings(), List.of()));
+        }
         return new Differences(
                 file,
-                reader.read(file.topics().stream().map(ClusterFile.Topic::name).toList()),
+                reader.read(file.topics().stream().map(Item.Topic::name).toList(), groups),
+                options.prunes(),
                 mistakes);
     }
 
-    private ChangeRequests requests(boolean validateOnly) {
-        return new ChangeRequests(admin, validateOnly, err::println);
-    }
-
-    /** A topic exists if the client has repeated its request, or another run was faster. It is compared at the end. */
-    private void require(List<Refusal> refusals) {
-        Mistakes mistakes = new Mistakes(file.name());
+    /** A topic exists if a request was repeated, or another run was faster. It is compared at the end. */
+    private static void require(List<Refusal> refusals) {
+        Mistakes mistakes = new Mistakes();
         refusals.stream()
-                .filter(refusal -> !(refusal.cause() instanceof TopicExistsException))
-                .forEach(refusal -> Validation.note(refusal, mistakes));
+                .filter(refusal -> !refusal.error().is(Errors.TOPIC_ALREADY_EXISTS))
+                .forEach(refusal -> refusal.addTo(mistakes));
         mistakes.throwIfAny();
-    }
-
-    private static StartRefusedException stopped(RuntimeException cause) {
-        return new StartRefusedException(
-                Reason.of(cause) + System.lineSeparator()
-                        + "Some changes may have been made. The next run makes the rest.",
-                cause);
     }
 }

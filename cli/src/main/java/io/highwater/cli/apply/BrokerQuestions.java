@@ -16,13 +16,22 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.DescribeAclsResponseData;
 import org.apache.kafka.common.message.DescribeClientQuotasResponseData;
+import org.apache.kafka.common.message.DescribeClusterRequestData;
+import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
+import org.apache.kafka.common.message.DescribeUserScramCredentialsRequestData;
+import org.apache.kafka.common.message.DescribeUserScramCredentialsResponseData;
+import org.apache.kafka.common.message.ListConfigResourcesRequestData;
+import org.apache.kafka.common.message.ListConfigResourcesResponseData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData.OngoingPartitionReassignment;
@@ -31,12 +40,17 @@ import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopi
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
+import org.apache.kafka.common.requests.ApiVersionsRequest;
 import org.apache.kafka.common.requests.DescribeAclsRequest;
 import org.apache.kafka.common.requests.DescribeAclsResponse;
 import org.apache.kafka.common.requests.DescribeClientQuotasRequest;
+import org.apache.kafka.common.requests.DescribeClusterRequest;
 import org.apache.kafka.common.requests.DescribeConfigsRequest;
+import org.apache.kafka.common.requests.DescribeUserScramCredentialsRequest;
+import org.apache.kafka.common.requests.ListConfigResourcesRequest;
 import org.apache.kafka.common.requests.ListPartitionReassignmentsRequest;
 import org.apache.kafka.common.requests.MetadataRequest;
+import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /** The requests that read a cluster. */
@@ -116,15 +130,57 @@ record BrokerQuestions(CurrentBroker broker) {
         if (!isAllowed("the quotas", response.errorCode(), response.errorMessage())) {
             return null;
         }
-        Map<ClientQuotaEntity, Map<String, Double>> quotas = new HashMap<>();
-        for (var entry : response.entries()) {
-            Map<String, @Nullable String> names = new HashMap<>();
-            Map<String, Double> values = new HashMap<>();
-            entry.entity().forEach(part -> names.put(part.entityType(), part.entityName()));
-            entry.values().forEach(value -> values.put(value.key(), value.value()));
-            quotas.put(new ClientQuotaEntity(names), values);
+        return Contents.quotasIn(response);
+    }
+
+    /** Null if this user may not read them. A managed Kafka may have none. */
+    @Nullable
+    Map<String, Integer> users() {
+        try {
+            var response = broker.ask(
+                    new DescribeUserScramCredentialsRequest.Builder(
+                            new DescribeUserScramCredentialsRequestData().setUsers(null)),
+                    DescribeUserScramCredentialsResponseData.class);
+            return isAllowed("the users", response.errorCode(), response.errorMessage())
+                    ? Contents.usersIn(response)
+                    : null;
+        } catch (UnsupportedVersionException e) {
+            return Map.of();
         }
-        return quotas;
+    }
+
+    /** The groups that may have settings. Null if this user or a Kafka before 4.1 cannot list them. */
+    @Nullable
+    List<String> groupsWithSettings() {
+        try {
+            var request =
+                    new ListConfigResourcesRequestData().setResourceTypes(List.of(ConfigResource.Type.GROUP.id()));
+            var response =
+                    broker.ask(new ListConfigResourcesRequest.Builder(request), ListConfigResourcesResponseData.class);
+            return isAllowed("the groups with settings", response.errorCode(), null)
+                    ? response.configResources().stream()
+                            .map(each -> each.resourceName())
+                            .toList()
+                    : null;
+        } catch (UnsupportedVersionException e) {
+            return null;
+        }
+    }
+
+    /** Whether this user has the right on the cluster. */
+    boolean may(AclOperation operation) {
+        var request = new DescribeClusterRequestData().setIncludeClusterAuthorizedOperations(true);
+        return Utils.from32BitField(
+                        broker.ask(new DescribeClusterRequest.Builder(request), DescribeClusterResponseData.class)
+                                .clusterAuthorizedOperations())
+                .contains(operation.code());
+    }
+
+    short metadataLevel() {
+        var version = broker.ask(new ApiVersionsRequest.Builder(), ApiVersionsResponseData.class)
+                .finalizedFeatures()
+                .find("metadata.version");
+        return version == null ? 0 : version.maxVersionLevel();
     }
 
     /** False if this user lacks a right. Throws for any other error. */
@@ -132,7 +188,7 @@ record BrokerQuestions(CurrentBroker broker) {
         Errors error = Errors.forCode(code);
         return switch (error) {
             case NONE -> true;
-            case CLUSTER_AUTHORIZATION_FAILED, TOPIC_AUTHORIZATION_FAILED -> false;
+            case CLUSTER_AUTHORIZATION_FAILED, TOPIC_AUTHORIZATION_FAILED, GROUP_AUTHORIZATION_FAILED -> false;
             default ->
                 throw new StartRefusedException(Phrases.printable("cannot read " + what + ": "
                         + (message == null || message.isEmpty() ? error.message() : message)));

@@ -1,209 +1,320 @@
 package io.highwater.cli.apply;
 
-import io.highwater.cli.apply.ClusterFile.Acl;
-import io.highwater.cli.apply.ClusterFile.Quota;
-import io.highwater.cli.apply.ClusterFile.Topic;
-import io.highwater.cli.apply.Differences.Change;
 import io.highwater.cli.apply.Differences.Count;
+import io.highwater.cli.apply.Item.Acl;
+import io.highwater.cli.apply.Item.Change;
+import io.highwater.cli.apply.Item.Quota;
+import io.highwater.cli.apply.Item.Topic;
+import io.highwater.cli.apply.Item.User;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.ExecutionException;
-import java.util.function.Consumer;
 import java.util.function.Function;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterClientQuotasOptions;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
-import org.apache.kafka.clients.admin.AlterConfigsOptions;
 import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.clients.admin.CreatePartitionsOptions;
-import org.apache.kafka.clients.admin.CreateTopicsOptions;
-import org.apache.kafka.clients.admin.CreateTopicsResult;
-import org.apache.kafka.clients.admin.NewPartitions;
-import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.message.AlterClientQuotasResponseData;
+import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
+import org.apache.kafka.common.message.AlterUserScramCredentialsResponseData;
+import org.apache.kafka.common.message.CreateAclsRequestData;
+import org.apache.kafka.common.message.CreateAclsResponseData;
+import org.apache.kafka.common.message.CreatePartitionsRequestData;
+import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsTopic;
+import org.apache.kafka.common.message.CreatePartitionsResponseData;
+import org.apache.kafka.common.message.CreateTopicsRequestData;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
+import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
+import org.apache.kafka.common.message.CreateTopicsResponseData;
+import org.apache.kafka.common.message.DeleteAclsRequestData;
+import org.apache.kafka.common.message.DeleteAclsResponseData;
+import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.kafka.common.requests.AlterClientQuotasRequest;
+import org.apache.kafka.common.requests.AlterUserScramCredentialsRequest;
+import org.apache.kafka.common.requests.ApiError;
+import org.apache.kafka.common.requests.CreateAclsRequest;
+import org.apache.kafka.common.requests.CreatePartitionsRequest;
+import org.apache.kafka.common.requests.CreateTopicsRequest;
+import org.apache.kafka.common.requests.DeleteAclsRequest;
+import org.apache.kafka.common.requests.IncrementalAlterConfigsRequest;
+import org.apache.kafka.common.requests.IncrementalAlterConfigsResponse;
 import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.security.scram.internals.ScramFormatter;
+import org.apache.kafka.common.security.scram.internals.ScramMechanism;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Sends changes in batches, to be made or only validated. Each method returns what the cluster has refused, and throws
- * if it does not answer.
- *
- * @param progress gets a line after each of several batches
- */
-record ChangeRequests(Admin admin, boolean validateOnly, Consumer<String> progress) {
+/** Makes the requests for changes, to be carried out or only validated. Each method returns what the cluster has refused. */
+public final class ChangeRequests {
     /** The controller's limit, so that nearly each file's ACLs take effect together. */
     private static final int MAX_ACLS = 10_000;
 
     /** The controller also takes at most 8 MiB, so a longer ACL counts as several. */
     private static final int ACL_CHARS = 250;
 
+    /** The controller compares each filter with all its ACLs. */
+    private static final int MAX_FILTERS = 500;
+
+    /** Each password takes milliseconds to hash. */
+    private static final int MAX_USERS = 500;
+
     /** For a topic that leaves its number to the cluster. */
     private static final int ASSUMED_PARTITIONS = 100;
 
-    /** @param topic null for an ACL or a quota */
-    record Refusal(int line, @Nullable Topic topic, String right, Throwable cause) {}
+    private static final int TIMEOUT_MS = 30_000;
 
-    /** Gets each topic that the cluster has taken, with the answer. */
-    interface Accepted {
-        void accept(Topic topic, CreateTopicsResult result) throws ExecutionException, InterruptedException;
+    /** Of the topics that the cluster has taken. */
+    final Map<String, Integer> newPartitions = new HashMap<>();
+
+    private final BatchSender sender;
+    private final boolean validateOnly;
+
+    public ChangeRequests(BatchSender sender, boolean validateOnly) {
+        this.sender = sender;
+        this.validateOnly = validateOnly;
     }
 
-    List<Refusal> create(List<Topic> topics, Accepted accepted) throws ExecutionException, InterruptedException {
-        List<List<Topic>> batches = Batches.of(
+    public List<Refusal> create(List<Topic> topics) throws IOException, InterruptedException {
+        return createIn(Batches.of(
                 topics,
                 Batches.MAX_RECORDS,
                 topic -> 1L
                         + Objects.requireNonNullElse(topic.partitions(), ASSUMED_PARTITIONS)
-                        + topic.values().size());
-        return createIn(batches, accepted);
+                        + topic.values().size()));
     }
 
-    /** The same in one request, whatever its size. */
-    List<Refusal> createAtOnce(List<Topic> topics) throws ExecutionException, InterruptedException {
-        return createIn(List.of(topics), (topic, result) -> {});
-    }
-
-    private List<Refusal> createIn(List<List<Topic>> batches, Accepted accepted)
-            throws ExecutionException, InterruptedException {
-        return send("new topics", batches, some -> {
-            CreateTopicsResult result = admin.createTopics(
-                    some.stream().map(Topic::asNew).toList(), new CreateTopicsOptions().validateOnly(validateOnly));
-            Map<String, KafkaFuture<Void>> answers = result.values();
-            return topic -> {
-                Refusal refusal = ofTopic(answers.get(topic.name()), topic, "Create");
-                if (refusal == null) {
-                    accepted.accept(topic, result);
-                }
-                return refusal;
-            };
+    /** In these requests, whatever their size. */
+    List<Refusal> createIn(List<List<Topic>> batches) throws IOException, InterruptedException {
+        return send("new topics", batches, List::of, "Create", some -> {
+            var request = new CreateTopicsRequestData().setTimeoutMs(TIMEOUT_MS).setValidateOnly(validateOnly);
+            some.forEach(topic -> request.topics().add(creatable(topic)));
+            var results = sender.ask(new CreateTopicsRequest.Builder(request), CreateTopicsResponseData.class)
+                    .topics();
+            results.stream()
+                    .filter(each -> each.errorCode() == 0)
+                    .forEach(each -> newPartitions.put(each.name(), each.numPartitions()));
+            return some.stream()
+                    .map(topic -> results.find(topic.name()))
+                    .map(each -> new ApiError(each.errorCode(), each.errorMessage()))
+                    .toList();
         });
     }
 
-    /** The changes of one topic take effect together. */
-    List<Refusal> alter(List<Change> changes) throws ExecutionException, InterruptedException {
-        Map<String, List<Change>> byTopic = new LinkedHashMap<>();
-        changes.forEach(change -> byTopic.computeIfAbsent(change.topic().name(), none -> new ArrayList<>())
-                .add(change));
-        return send("settings", Batches.of(byTopic.values(), Batches.MAX_RECORDS, List::size), some -> {
-            Map<ConfigResource, Collection<AlterConfigOp>> operations = new HashMap<>();
-            some.forEach(its -> operations.put(
-                    resource(its), its.stream().map(ChangeRequests::operation).toList()));
-            var answers = admin.incrementalAlterConfigs(
-                            operations, new AlterConfigsOptions().validateOnly(validateOnly))
-                    .values();
-            return its -> ofTopic(answers.get(resource(its)), its.get(0).topic(), "AlterConfigs");
-        });
+    /** The changes of one resource take effect together. */
+    public List<Refusal> alter(List<Change> changes) throws IOException, InterruptedException {
+        return send(
+                "settings",
+                Batches.of(grouped(changes, Change::resource), Batches.MAX_RECORDS, List::size),
+                its -> its,
+                "AlterConfigs",
+                some -> {
+                    Map<ConfigResource, Collection<AlterConfigOp>> operations = new HashMap<>();
+                    some.forEach(its -> operations.put(
+                            its.getFirst().resource(),
+                            its.stream().map(ChangeRequests::operation).toList()));
+                    var errors = IncrementalAlterConfigsResponse.fromResponseData(sender.ask(
+                            new IncrementalAlterConfigsRequest.Builder(operations.keySet(), operations, validateOnly),
+                            IncrementalAlterConfigsResponseData.class));
+                    return some.stream()
+                            .map(its -> Objects.requireNonNull(
+                                    errors.get(its.getFirst().resource())))
+                            .toList();
+                });
     }
 
-    List<Refusal> addPartitions(List<Count> counts) throws ExecutionException, InterruptedException {
+    List<Refusal> addPartitions(List<Count> counts) throws IOException, InterruptedException {
         return send(
                 "partitions",
                 Batches.of(
                         counts,
                         Batches.MAX_RECORDS,
                         more -> more.to() - more.now().partitions()),
+                more -> List.of(more.topic()),
+                "Alter",
                 some -> {
-                    Map<String, NewPartitions> totals = new HashMap<>();
-                    some.forEach(more -> totals.put(more.topic().name(), NewPartitions.increaseTo(more.to())));
-                    var answers = admin.createPartitions(
-                                    totals, new CreatePartitionsOptions().validateOnly(validateOnly))
-                            .values();
-                    return more -> ofTopic(answers.get(more.topic().name()), more.topic(), "Alter");
+                    var request = new CreatePartitionsRequestData()
+                            .setTimeoutMs(TIMEOUT_MS)
+                            .setValidateOnly(validateOnly);
+                    some.forEach(more -> request.topics()
+                            .add(new CreatePartitionsTopic()
+                                    .setName(more.topic().name())
+                                    .setCount(more.to())
+                                    .setAssignments(null)));
+                    Map<String, ApiError> errors = new HashMap<>();
+                    sender.ask(new CreatePartitionsRequest.Builder(request), CreatePartitionsResponseData.class)
+                            .results()
+                            .forEach(each ->
+                                    errors.put(each.name(), new ApiError(each.errorCode(), each.errorMessage())));
+                    return some.stream()
+                            .map(more -> Objects.requireNonNull(
+                                    errors.get(more.topic().name())))
+                            .toList();
                 });
     }
 
-    List<Refusal> setQuotas(List<Quota> quotas) throws ExecutionException, InterruptedException {
+    public List<Refusal> alterQuotas(List<Quota> quotas, boolean removes) throws IOException, InterruptedException {
         return send(
                 "quotas",
-                Batches.of(quotas, Batches.MAX_RECORDS, quota -> quota.values().size()),
+                Batches.of(grouped(quotas, Quota::entity), Batches.MAX_RECORDS, List::size),
+                its -> its,
+                "AlterConfigs",
                 some -> {
-                    var answers = admin.alterClientQuotas(
-                                    some.stream()
-                                            .map(ChangeRequests::alteration)
-                                            .toList(),
-                                    new AlterClientQuotasOptions().validateOnly(validateOnly))
-                            .values();
-                    return quota ->
-                            await(answers.get(quota.entity()), quota.line(), null, "AlterConfigs on the cluster");
+                    var alterations = some.stream()
+                            .map(its -> new ClientQuotaAlteration(
+                                    its.getFirst().entity(),
+                                    its.stream()
+                                            .map(each -> new ClientQuotaAlteration.Op(
+                                                    each.name(), removes ? null : each.value()))
+                                            .toList()))
+                            .toList();
+                    Map<ClientQuotaEntity, ApiError> errors = new HashMap<>();
+                    for (var entry : sender.ask(
+                                    new AlterClientQuotasRequest.Builder(alterations, validateOnly),
+                                    AlterClientQuotasResponseData.class)
+                            .entries()) {
+                        Map<String, @Nullable String> names = new HashMap<>();
+                        entry.entity().forEach(part -> names.put(part.entityType(), part.entityName()));
+                        errors.put(new ClientQuotaEntity(names), new ApiError(entry.errorCode(), entry.errorMessage()));
+                    }
+                    return some.stream()
+                            .map(its -> Objects.requireNonNull(
+                                    errors.get(its.getFirst().entity())))
+                            .toList();
                 });
     }
 
-    /** Those on the cluster are in the last request, because they can take away the right to create more. */
-    List<Refusal> createAcls(List<Acl> acls) throws ExecutionException, InterruptedException {
-        if (validateOnly) {
-            throw new IllegalStateException("Kafka cannot validate ACLs without creating them");
-        }
-        List<Acl> lastFirst = new ArrayList<>(acls);
-        lastFirst.sort(Comparator.comparing(acl -> acl.binding().pattern().resourceType() != ResourceType.CLUSTER));
-        List<List<Acl>> batches = Batches.of(lastFirst, MAX_ACLS, acl -> {
-            var entry = acl.binding().entry();
-            return 1L + (acl.binding().pattern().name() + entry.principal() + entry.host()).length() / ACL_CHARS;
-        });
-        Collections.reverse(batches);
-        return send("ACLs", batches, some -> {
-            var answers =
-                    admin.createAcls(some.stream().map(Acl::binding).toList()).values();
-            return acl -> await(answers.get(acl.binding()), acl.line(), null, "Alter on the cluster");
+    /** Kafka cannot validate this and the following changes. */
+    public List<Refusal> createAcls(List<Acl> acls) throws IOException, InterruptedException {
+        return send("new ACLs", clusterLast(acls, MAX_ACLS), List::of, "Alter", some -> {
+            var request = new CreateAclsRequestData()
+                    .setCreations(some.stream()
+                            .map(acl -> CreateAclsRequest.aclCreation(acl.binding()))
+                            .toList());
+            return sender.ask(new CreateAclsRequest.Builder(request), CreateAclsResponseData.class).results().stream()
+                    .map(each -> new ApiError(each.errorCode(), each.errorMessage()))
+                    .toList();
         });
     }
 
-    private interface Answers<T> {
-        @Nullable
-        Refusal await(T item) throws ExecutionException, InterruptedException;
+    List<Refusal> deleteAcls(List<Acl> acls) throws IOException, InterruptedException {
+        return send("removed ACLs", clusterLast(acls, MAX_FILTERS), List::of, "Alter", some -> {
+            var request = new DeleteAclsRequestData()
+                    .setFilters(some.stream()
+                            .map(acl -> DeleteAclsRequest.deleteAclsFilter(
+                                    acl.binding().toFilter()))
+                            .toList());
+            return sender
+                    .ask(new DeleteAclsRequest.Builder(request), DeleteAclsResponseData.class)
+                    .filterResults()
+                    .stream()
+                    .map(each -> new ApiError(each.errorCode(), each.errorMessage()))
+                    .toList();
+        });
     }
 
-    /** A validation goes on after a refusal, and a change stops after its batch. */
-    private <T> List<Refusal> send(String what, List<List<T>> batches, Function<List<T>, Answers<T>> request)
-            throws ExecutionException, InterruptedException {
+    /**
+     * For both mechanisms, so that no old password stays valid by the other. A request can name a user only once.
+     *
+     * @param passwords null removes them
+     * @param iterations of the users that exist
+     */
+    public List<Refusal> alterUsers(
+            List<User> users, @Nullable Map<User, String> passwords, Map<String, Integer> iterations)
+            throws IOException, InterruptedException {
         List<Refusal> refusals = new ArrayList<>();
-        for (int at = 0; at < batches.size() && (validateOnly || refusals.isEmpty()); at++) {
-            Answers<T> answers = request.apply(batches.get(at));
-            for (T item : batches.get(at)) {
-                Refusal refusal = answers.await(item);
-                if (refusal != null) {
-                    refusals.add(refusal);
-                }
-            }
-            if (batches.size() > 1) {
-                progress.accept((validateOnly ? "checked " : "sent ") + (at + 1) + " of " + batches.size()
-                        + " requests for " + what);
-            }
+        for (ScramMechanism mechanism : ScramMechanism.values()) {
+            refusals.addAll(send(
+                    mechanism.mechanismName(),
+                    Batches.of(refusals.isEmpty() ? users : List.of(), MAX_USERS, user -> 1),
+                    List::of,
+                    "Alter",
+                    some -> {
+                        var request = new AlterUserScramCredentialsRequestData();
+                        for (User user : some) {
+                            if (passwords == null) {
+                                request.deletions()
+                                        .add(new AlterUserScramCredentialsRequestData.ScramCredentialDeletion()
+                                                .setName(user.name())
+                                                .setMechanism(mechanism.type()));
+                            } else {
+                                request.upsertions()
+                                        .add(upsertion(
+                                                user,
+                                                Objects.requireNonNull(passwords.get(user)),
+                                                mechanism,
+                                                iterations.getOrDefault(user.name(), 0)));
+                            }
+                        }
+                        Map<String, ApiError> errors = new HashMap<>();
+                        sender.ask(
+                                        new AlterUserScramCredentialsRequest.Builder(request),
+                                        AlterUserScramCredentialsResponseData.class)
+                                .results()
+                                .forEach(each ->
+                                        errors.put(each.user(), new ApiError(each.errorCode(), each.errorMessage())));
+                        errors.values().removeIf(error -> error.is(Errors.RESOURCE_NOT_FOUND));
+                        return some.stream()
+                                .map(user -> errors.getOrDefault(user.name(), ApiError.NONE))
+                                .toList();
+                    }));
         }
         return refusals;
     }
 
-    private static @Nullable Refusal ofTopic(@Nullable KafkaFuture<Void> answer, Topic topic, String operation)
-            throws ExecutionException, InterruptedException {
-        return await(answer, topic.line(), topic, operation + " on the topic " + topic.name());
+    private <T> List<Refusal> send(
+            String what,
+            List<List<T>> batches,
+            Function<T, List<? extends Item>> itemsOf,
+            String operation,
+            BatchSender.Exchange<T> exchange)
+            throws IOException, InterruptedException {
+        List<Refusal> refusals = new ArrayList<>();
+        sender.send(
+                what,
+                batches,
+                validateOnly,
+                exchange,
+                (each, error) -> refusals.add(new Refusal(itemsOf.apply(each), operation, error)));
+        return refusals;
     }
 
-    private static @Nullable Refusal await(
-            @Nullable KafkaFuture<Void> answer, int line, @Nullable Topic topic, String right)
-            throws ExecutionException, InterruptedException {
-        try {
-            Objects.requireNonNull(answer).get();
-            return null;
-        } catch (ExecutionException e) {
-            if (e.getCause() == null || e.getCause() instanceof TimeoutException) {
-                throw e;
-            }
-            return new Refusal(line, topic, right, e.getCause());
+    /** Those on the cluster are in the last request, because they can take away the right to send more. */
+    private List<List<Acl>> clusterLast(List<Acl> acls, int maxAcls) {
+        if (validateOnly) {
+            throw new IllegalStateException("Kafka cannot validate a change of ACLs without making it");
         }
+        List<Acl> lastFirst = new ArrayList<>(acls);
+        lastFirst.sort(Comparator.comparing(acl -> acl.binding().pattern().resourceType() != ResourceType.CLUSTER));
+        return Batches.of(lastFirst, maxAcls, acl -> 1L + acl.key().length() / ACL_CHARS)
+                .reversed();
     }
 
-    private static ConfigResource resource(List<Change> ofTopic) {
-        return new ConfigResource(
-                ConfigResource.Type.TOPIC, ofTopic.get(0).topic().name());
+    private static <T> Collection<List<T>> grouped(List<T> items, Function<T, ?> keyOf) {
+        return items.stream()
+                .collect(Collectors.groupingBy(keyOf, LinkedHashMap::new, Collectors.toList()))
+                .values();
+    }
+
+    private static CreatableTopic creatable(Topic topic) {
+        CreatableTopic creatable = new CreatableTopic()
+                .setName(topic.name())
+                .setNumPartitions(Objects.requireNonNullElse(topic.partitions(), -1))
+                .setReplicationFactor(Objects.requireNonNullElse(topic.replicationFactor(), (short) -1));
+        topic.values()
+                .forEach((name, value) -> creatable
+                        .configs()
+                        .add(new CreatableTopicConfig().setName(name).setValue(value)));
+        return creatable;
     }
 
     private static AlterConfigOp operation(Change change) {
@@ -211,11 +322,20 @@ record ChangeRequests(Admin admin, boolean validateOnly, Consumer<String> progre
                 new ConfigEntry(change.name(), change.to()), change.to() == null ? OpType.DELETE : OpType.SET);
     }
 
-    private static ClientQuotaAlteration alteration(Quota quota) {
-        return new ClientQuotaAlteration(
-                quota.entity(),
-                quota.values().entrySet().stream()
-                        .map(each -> new ClientQuotaAlteration.Op(each.getKey(), each.getValue()))
-                        .toList());
+    private static AlterUserScramCredentialsRequestData.ScramCredentialUpsertion upsertion(
+            User user, String password, ScramMechanism mechanism, int iterations) {
+        int count = Math.max(mechanism.minIterations(), iterations);
+        try {
+            ScramFormatter formatter = new ScramFormatter(mechanism);
+            byte[] salt = formatter.secureRandomBytes();
+            return new AlterUserScramCredentialsRequestData.ScramCredentialUpsertion()
+                    .setName(user.name())
+                    .setMechanism(mechanism.type())
+                    .setIterations(count)
+                    .setSalt(salt)
+                    .setSaltedPassword(formatter.saltedPassword(password, salt, count));
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("this Java cannot hash for " + mechanism, e);
+        }
     }
 }

@@ -6,6 +6,9 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -30,13 +33,23 @@ final class ClusterFileWriter {
 
     private ClusterFileWriter() {}
 
-    static String write(
-            SortedMap<String, Contents.Topic> topics,
-            Collection<AclBinding> acls,
-            Map<ClientQuotaEntity, Map<String, Double>> quotas) {
+    /** @param cluster with its ACLs, quotas and users */
+    static String write(Contents cluster, SortedMap<String, String> defaults) {
+        SortedMap<String, Contents.Topic> topics = cluster.topics();
+        Set<AclBinding> acls = Objects.requireNonNull(cluster.acls());
+        var quotas = Objects.requireNonNull(cluster.quotas());
+        Set<String> users =
+                new TreeSet<>(Objects.requireNonNull(cluster.users()).keySet());
         StringBuilder text = new StringBuilder(BEGIN + " The line \"" + END + "\" shows that the file is whole.\n");
+        text.append("cluster:\n  whole: true # remove this if you keep only a part of the file\n");
+        text.append(defaults.isEmpty() ? "" : "defaults:\n");
+        defaults.forEach((key, value) -> text.append("  " + name(key) + ": " + value(value) + "\n"));
         text.append(topics.isEmpty() ? "topics: {}\n" : "topics:\n");
         topics.forEach((name, topic) -> writeTopic(name, topic, text));
+        text.append(cluster.groups().isEmpty() ? "" : "groups:\n");
+        cluster.groups().forEach((name, settings) -> writeSettings(settings, text.append("  " + name(name) + ":\n")));
+        text.append(users.isEmpty() ? "" : "users:\n");
+        users.forEach(name -> text.append("  " + name(name) + ": {}\n"));
         text.append(acls.isEmpty() ? "" : "acls:\n");
         aclEntries(acls).forEach(text::append);
         text.append(quotas.isEmpty() ? "" : "quotas:\n");
@@ -51,11 +64,12 @@ final class ClusterFileWriter {
         text.append("  " + name(name) + ":\n");
         text.append("    " + ClusterFileParser.PARTITIONS + ": " + topic.partitions() + "\n");
         text.append("    " + ClusterFileParser.FACTOR + ": " + topic.maxFactor() + "\n");
-        SortedMap<String, String> settings = topic.settings();
-        if (settings != null) {
-            text.append("    " + ClusterFileParser.SETTINGS + (settings.isEmpty() ? ": {}\n" : ":\n"));
-            settings.forEach((key, value) -> text.append("      " + name(key) + ": " + value(value) + "\n"));
-        }
+        Optional.ofNullable(topic.settings()).ifPresent(settings -> writeSettings(settings, text));
+    }
+
+    private static void writeSettings(SortedMap<String, String> settings, StringBuilder text) {
+        text.append("    " + ClusterFileParser.SETTINGS + (settings.isEmpty() ? ": {}\n" : ":\n"));
+        settings.forEach((key, value) -> text.append("      " + name(key) + ": " + value(value) + "\n"));
     }
 
     private static List<String> aclEntries(Collection<AclBinding> acls) {

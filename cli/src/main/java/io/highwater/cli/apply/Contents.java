@@ -1,29 +1,38 @@
 package io.highwater.cli.apply;
 
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.DescribeClientQuotasResponseData;
+import org.apache.kafka.common.message.DescribeUserScramCredentialsResponseData;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a cluster has, as far as this user may see it.
+ * What a cluster has, as far as this user may see it. A part that is null cannot be read.
  *
  * @param topics those that were asked for, and exist
- * @param deniedTopics those that were asked for, with the operation that this user lacks
- * @param defaults the values of topics that have none of their own; empty if this user may not read them
- * @param acls null if this user may not read them
- * @param quotas the same
+ * @param hasTopics whether it has any that is not internal
+ * @param denied the topics and groups that were asked for, with the operation that this user lacks
+ * @param users those with a password, and the most iterations that one of theirs has
  */
-record Contents(
+public record Contents(
         SortedMap<String, Topic> topics,
-        SortedMap<String, String> deniedTopics,
-        Map<String, String> defaults,
+        boolean hasTopics,
+        Map<ConfigResource, String> denied,
+        @Nullable Brokers brokers,
+        SortedMap<String, SortedMap<String, String>> groups,
         boolean hasAuthorizer,
         @Nullable Set<AclBinding> acls,
-        @Nullable Map<ClientQuotaEntity, Map<String, Double>> quotas) {
+        @Nullable Map<ClientQuotaEntity, Map<String, Double>> quotas,
+        @Nullable Map<String, Integer> users) {
+    /** Has the dynamic settings of all brokers. */
+    public static final ConfigResource ALL_BROKERS = new ConfigResource(ConfigResource.Type.BROKER, "");
 
     /**
      * @param minFactor the fewest replicas that a partition has once all requested moves have ended
@@ -33,7 +42,7 @@ record Contents(
      * @param settings its own, without what the {@link SystemSettings system owns}; null while a restore writes it
      * @param inForce the value of each setting now
      */
-    record Topic(
+    public record Topic(
             Uuid id,
             int partitions,
             int minFactor,
@@ -42,4 +51,35 @@ record Contents(
             boolean isChangingFactor,
             @Nullable SortedMap<String, String> settings,
             Map<String, String> inForce) {}
+
+    /**
+     * @param inForce the settings of one broker, without those that it hides
+     * @param hidden the names of those
+     * @param dynamic the settings of {@link #ALL_BROKERS}
+     */
+    public record Brokers(Map<String, String> inForce, Set<String> hidden, Map<String, String> dynamic) {
+        boolean areHighwater() {
+            return inForce.keySet().stream().anyMatch(name -> name.startsWith("highwater."));
+        }
+    }
+
+    public static Map<ClientQuotaEntity, Map<String, Double>> quotasIn(DescribeClientQuotasResponseData response) {
+        Map<ClientQuotaEntity, Map<String, Double>> quotas = new HashMap<>();
+        for (var entry : response.entries()) {
+            Map<String, @Nullable String> names = new HashMap<>();
+            Map<String, Double> values = new HashMap<>();
+            entry.entity().forEach(part -> names.put(part.entityType(), part.entityName()));
+            entry.values().forEach(value -> values.put(value.key(), value.value()));
+            quotas.put(new ClientQuotaEntity(names), values);
+        }
+        return quotas;
+    }
+
+    public static Map<String, Integer> usersIn(DescribeUserScramCredentialsResponseData response) {
+        Map<String, Integer> users = new TreeMap<>();
+        response.results()
+                .forEach(user ->
+                        user.credentialInfos().forEach(each -> users.merge(user.user(), each.iterations(), Math::max)));
+        return users;
+    }
 }

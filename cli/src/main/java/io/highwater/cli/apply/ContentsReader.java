@@ -10,12 +10,15 @@ import java.util.HashMap;
 import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
 import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData.OngoingPartitionReassignment;
@@ -31,7 +34,7 @@ final class ContentsReader implements AutoCloseable {
 
     private final BrokerConnections connections;
 
-    private record Settings(Map<String, String> own, Map<String, String> inForce) {}
+    private record Values(Map<String, String> own, Map<String, String> inForce) {}
 
     ContentsReader(ClusterConnection connection, List<Node> brokers) {
         connections = connection.brokers("highwater-apply");
@@ -44,39 +47,57 @@ final class ContentsReader implements AutoCloseable {
         factors = new FactorChanges(connection, questions.broker().node().id());
     }
 
-    Contents read(Collection<String> names) throws InterruptedException {
+    /** @param groups whose settings are wanted */
+    Contents read(Collection<String> names, Collection<String> groups) throws InterruptedException {
         // A move can end or begin while the partitions are read.
         Map<String, Integer> requested = factors.requested();
         Map<TopicPartition, OngoingPartitionReassignment> moves = questions.reassignments();
         List<MetadataResponseTopic> described = questions.topics(names);
         moves.putAll(questions.reassignments());
 
-        SortedMap<String, String> denied = new TreeMap<>();
-        Map<String, Settings> settings = topicSettings(names, denied);
-        Map<String, BackupCatalog.Topic> restored = restoredTopics();
+        Map<ConfigResource, String> denied = new HashMap<>();
+        Map<String, Values> settings = settings(ConfigResource.Type.TOPIC, names, denied);
+        // It asks for its rights first, because why reports each refusal.
+        Contents.Brokers brokers = questions.may(AclOperation.DESCRIBE_CONFIGS) ? brokers() : null;
+        boolean mayDescribe = questions.may(AclOperation.DESCRIBE);
+        Map<String, BackupCatalog.Topic> restored = restoredTopics(brokers == null ? Map.of() : brokers.dynamic());
         SortedMap<String, Contents.Topic> topics = new TreeMap<>();
         for (MetadataResponseTopic topic : described) {
-            Settings its = settings.get(topic.name());
+            Values its = settings.get(topic.name());
             if (topic.errorCode() == Errors.UNKNOWN_TOPIC_OR_PARTITION.code()) {
                 continue;
             }
             if (!BrokerQuestions.isAllowed(topic.name(), topic.errorCode(), null)) {
-                denied.merge(topic.name(), "Describe", (configs, describe) -> describe + " and " + configs);
+                denied.merge(
+                        new ConfigResource(ConfigResource.Type.TOPIC, topic.name()),
+                        "Describe",
+                        (configs, describe) -> describe + " and " + configs);
             } else if (its != null) {
                 var own = SystemSettings.without(
                         its.own, restored.get(topic.topicId().toString()));
                 topics.put(topic.name(), topic(topic, moves, requested.get(topic.name()), own, its.inForce));
             }
         }
-        Map<String, String> ofBroker = brokerSettings(questions.broker().node().idString());
-        BrokerQuestions.Acls acls = questions.acls();
+        SortedMap<String, SortedMap<String, String>> ofGroups = new TreeMap<>();
+        settings(ConfigResource.Type.GROUP, groups, denied)
+                .forEach((name, its) -> ofGroups.put(name, new TreeMap<>(its.own)));
+        BrokerQuestions.Acls acls = mayDescribe
+                        && (brokers == null
+                                || !brokers.inForce()
+                                        .getOrDefault("authorizer.class.name", "?")
+                                        .isEmpty())
+                ? questions.acls()
+                : new BrokerQuestions.Acls(!mayDescribe, mayDescribe ? Set.of() : null);
         return new Contents(
                 topics,
+                !topics.isEmpty() || !questions.topicNames().isEmpty(),
                 denied,
-                ofBroker.isEmpty() ? Map.of() : SettingValues.defaults(ofBroker),
+                brokers,
+                ofGroups,
                 acls.hasAuthorizer(),
                 acls.all(),
-                questions.quotas());
+                brokers == null ? null : questions.quotas(),
+                mayDescribe ? questions.users() : null);
     }
 
     @Override
@@ -111,26 +132,51 @@ final class ContentsReader implements AutoCloseable {
                 inForce);
     }
 
-    private Map<String, Settings> topicSettings(Collection<String> names, Map<String, String> denied) {
-        Map<String, Settings> settings = new HashMap<>();
-        Map<Settings, Settings> distinct = new HashMap<>(); // most topics have the same
-        questions.settings(ConfigResource.Type.TOPIC, names, result -> {
+    private Map<String, Values> settings(
+            ConfigResource.Type type, Collection<String> names, Map<ConfigResource, String> denied) {
+        Map<String, Values> settings = new HashMap<>();
+        Map<Map<String, String>, Map<String, String>> distinct = new HashMap<>(); // most topics have the same
+        questions.settings(type, names, result -> {
             if (result.errorCode() == Errors.UNKNOWN_TOPIC_OR_PARTITION.code()) {
                 return;
             }
             if (BrokerQuestions.isAllowed(result.resourceName(), result.errorCode(), result.errorMessage())) {
-                Settings its = new Settings(values(result, true), values(result, false));
-                settings.put(result.resourceName(), distinct.computeIfAbsent(its, same -> same));
+                settings.put(
+                        result.resourceName(),
+                        new Values(
+                                distinct.computeIfAbsent(values(result, true), same -> same),
+                                distinct.computeIfAbsent(values(result, false), same -> same)));
             } else {
-                denied.put(result.resourceName(), "DescribeConfigs");
+                denied.put(new ConfigResource(type, result.resourceName()), "DescribeConfigs");
             }
         });
         return settings;
     }
 
+    private Contents.@Nullable Brokers brokers() {
+        Map<String, DescribeConfigsResult> results = new HashMap<>();
+        String id = questions.broker().node().idString();
+        questions.settings(ConfigResource.Type.BROKER, List.of(id, ""), result -> {
+            if (BrokerQuestions.isAllowed("the brokers' settings", result.errorCode(), result.errorMessage())) {
+                results.put(result.resourceName(), result);
+            }
+        });
+        DescribeConfigsResult own = results.get(id);
+        DescribeConfigsResult dynamic = results.get("");
+        return own == null || dynamic == null
+                ? null
+                : new Contents.Brokers(
+                        values(own, false),
+                        own.configs().stream()
+                                .filter(each -> each.isSensitive())
+                                .map(each -> each.name())
+                                .collect(Collectors.toSet()),
+                        values(dynamic, false));
+    }
+
     /** By id, while a restore of the whole cluster is not finished. */
-    private Map<String, BackupCatalog.Topic> restoredTopics() {
-        SuspendedSettings suspended = SuspendedSettings.in(new Config(brokerSettings("").entrySet().stream()
+    private static Map<String, BackupCatalog.Topic> restoredTopics(Map<String, String> dynamic) {
+        SuspendedSettings suspended = SuspendedSettings.in(new Config(dynamic.entrySet().stream()
                 .map(each -> new ConfigEntry(each.getKey(), each.getValue()))
                 .toList()));
         Map<String, BackupCatalog.Topic> topics = new HashMap<>();
@@ -140,22 +186,14 @@ final class ContentsReader implements AutoCloseable {
         return topics;
     }
 
-    /** None if this user may not read them. */
-    private Map<String, String> brokerSettings(String id) {
-        Map<String, String> values = new HashMap<>();
-        questions.settings(ConfigResource.Type.BROKER, List.of(id), result -> {
-            if (BrokerQuestions.isAllowed("the brokers' settings", result.errorCode(), result.errorMessage())) {
-                values.putAll(values(result, false));
-            }
-        });
-        return values;
-    }
-
-    private static Map<String, String> values(DescribeConfigsResult result, boolean onlyOfTopic) {
+    /** The texts are shared, because each answer has its own. */
+    private static Map<String, String> values(DescribeConfigsResult result, boolean onlyOwn) {
         Map<String, String> values = new HashMap<>();
         for (var each : result.configs()) {
-            if (each.value() != null && (!onlyOfTopic || each.configSource() == ConfigSource.TOPIC_CONFIG.id())) {
-                values.put(each.name(), each.value());
+            boolean isOwn = each.configSource() == ConfigSource.TOPIC_CONFIG.id()
+                    || each.configSource() == ConfigSource.GROUP_CONFIG.id();
+            if (each.value() != null && (isOwn || !onlyOwn)) {
+                values.put(each.name().intern(), each.value().intern());
             }
         }
         return values;

@@ -4,14 +4,17 @@ import io.highwater.broker.boot.StartRefusedException;
 import io.highwater.cli.client.BrokerConnections;
 import io.highwater.text.Phrases;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.DescribeQuorumResponseData;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.DescribeQuorumRequest;
 
@@ -62,6 +65,14 @@ record CurrentBroker(BrokerConnections connections, Node node) {
         } catch (IOException e) {
             throw unreadable(e);
         }
+    }
+
+    /** The broker passes it on to the controller. */
+    ApiMessage change(AbstractRequest.Builder<?> request, long maxWaitMs) throws IOException, InterruptedException {
+        return Objects.requireNonNull(connections
+                        .sendAll(Map.of(node, request), Duration.ofMillis(maxWaitMs), unused -> false)
+                        .get(node))
+                .body();
     }
 
     private static StartRefusedException unreadable(IOException e) {

@@ -1,6 +1,6 @@
 package io.highwater.cli.apply;
 
-import io.highwater.cli.apply.Differences.Change;
+import io.highwater.cli.apply.Item.Change;
 import io.highwater.text.Phrases;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -11,80 +11,101 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.resource.PatternType;
 import org.jspecify.annotations.Nullable;
 
 /** Puts {@link Differences} into words. Pure. */
-final class DifferencesText {
+public final class DifferencesText {
     static final String MOVES_KEYS = "sends the next records of most keys to other partitions";
+    static final String FEWER_COPIES = "keeps fewer copies of its records";
 
     private DifferencesText() {}
 
-    /** One for each difference, with {@code +} for what is new and {@code ~} for what changes. */
-    static List<String> lines(Differences all) {
+    /** One for each difference, with {@code +} for what is new, {@code ~} for what changes and {@code -} for the surplus. */
+    public static List<String> lines(Differences all) {
         List<String> lines = new ArrayList<>();
-        for (ClusterFile.Topic topic : all.newTopics) {
+        for (Item.Topic topic : all.newTopics) {
             List<String> parts = new ArrayList<>();
             parts.add("partitions " + Objects.requireNonNullElse(topic.partitions(), "default"));
             parts.add("replication.factor " + Objects.requireNonNullElse(topic.replicationFactor(), "default"));
             topic.values().forEach((name, value) -> parts.add(name + " " + value(name, value)));
             lines.add("+ topic " + topic.name() + ": " + String.join(", ", parts));
         }
-        for (Change change : all.settings) {
-            lines.add("~ topic " + of(change) + (change.loss() == null ? "" : ", which " + loss(change)));
-        }
-        all.partitions.forEach(more -> lines.add("~ topic " + ofPartitions(more) + ", which " + MOVES_KEYS));
-        for (Differences.Count factor : all.factors) {
-            Contents.Topic now = factor.now();
-            lines.add("~ topic " + factor.topic().name() + ": replication.factor " + now.minFactor()
-                    + (now.minFactor() == now.maxFactor() ? "" : " to " + now.maxFactor()) + " -> " + factor.to());
-        }
+        all.settings.forEach(change -> lines.add("~ " + of(change)));
+        all.partitions.forEach(more -> lines.add("~ " + ofPartitions(more)));
+        all.factors.forEach(factor -> lines.add("~ " + ofFactor(factor)));
+        all.access.users.forEach(user -> lines.add("+ " + user.label()));
+        all.access.withoutPassword.forEach(
+                user -> lines.add("+ " + user.label() + ", who needs a password in " + user.line()));
         var quotas = Objects.requireNonNullElse(all.cluster.quotas(), Map.<ClientQuotaEntity, Map<String, Double>>of());
-        all.quotas.forEach(quota -> quota.values().forEach((name, value) -> {
-            Double old = quotas.getOrDefault(quota.entity(), Map.of()).get(name);
-            lines.add((old == null ? "+" : "~") + " quota of " + of(quota.entity()) + ": " + name + " "
-                    + (old == null ? "" : ClusterFileWriter.number(old) + " -> ") + ClusterFileWriter.number(value));
-        }));
-        all.acls.forEach(acl -> lines.add("+ ACL " + of(acl.binding())));
+        for (Item.Quota quota : all.access.quotas) {
+            Double old = quotas.getOrDefault(quota.entity(), Map.of()).get(quota.name());
+            lines.add(old == null ? "+ " + of(quota, "") : "~ " + of(quota, ClusterFileWriter.number(old) + " -> "));
+        }
+        all.access.acls.forEach(acl -> lines.add("+ " + acl.label()));
+        all.surplus()
+                .forEach(item -> lines.add("- "
+                        + switch (item) {
+                            case Change change -> of(change);
+                            case Item.Quota quota -> of(quota, "");
+                            default -> item.label();
+                        }));
         return lines.stream().map(Phrases::printable).toList();
     }
 
     static String of(Change change) {
         String ofDefault = change.result() == null ? "" : " (" + value(change.name(), change.result()) + ")";
-        return change.topic().name() + ": " + change.name() + " "
+        boolean isGuess = change.result() == null && change.resource().type() != ConfigResource.Type.GROUP;
+        return change.label() + ": " + change.name() + " "
                 + (change.from() == null ? "default" : value(change.name(), change.from())) + " -> "
-                + (change.to() == null ? "default" + ofDefault : value(change.name(), change.to()));
-    }
-
-    static String loss(Change change) {
-        return (change.result() == null ? "this user may not read, and perhaps " : "") + change.loss();
+                + (change.to() == null ? "default" + ofDefault : value(change.name(), change.to()))
+                + (change.loss() == null
+                        ? ""
+                        : ", which " + (isGuess ? "cannot be read, and perhaps " : "") + change.loss());
     }
 
     static String ofPartitions(Differences.Count more) {
-        return more.topic().name() + ": partitions " + more.now().partitions() + " -> " + more.to();
+        return more.topic().label() + ": partitions " + more.now().partitions() + " -> " + more.to() + ", which "
+                + MOVES_KEYS;
     }
 
-    /** A sentence on what the cluster has beyond the file; null if it has nothing. */
+    static String ofFactor(Differences.Count factor) {
+        Contents.Topic now = factor.now();
+        return factor.topic().label() + ": replication.factor " + now.minFactor()
+                + (now.minFactor() == now.maxFactor() ? "" : " to " + now.maxFactor()) + " -> " + factor.to()
+                + (factor.to() < now.maxFactor() ? ", which " + FEWER_COPIES : "");
+    }
+
+    /** A sentence on what the cluster has that the files do not own; null if it has nothing. */
     static @Nullable String beyond(ClusterFile file, Contents cluster, SortedSet<String> topicNames) {
         SortedSet<String> topics = new TreeSet<>(topicNames);
         file.topics().forEach(topic -> topics.remove(topic.name()));
         Set<AclBinding> acls = new HashSet<>(Objects.requireNonNullElse(cluster.acls(), Set.of()));
         file.acls().forEach(acl -> acls.remove(acl.binding()));
+        acls.removeIf(acl -> file.owned().of(acl) != null);
         Set<List<Object>> quotas = new HashSet<>();
         if (cluster.quotas() != null) {
             cluster.quotas()
-                    .forEach((entity, values) -> values.keySet().forEach(name -> quotas.add(List.of(entity, name))));
+                    .forEach((entity, values) -> values.keySet().stream()
+                            .filter(name -> file.owned().of(entity) == null)
+                            .forEach(name -> quotas.add(List.of(entity, name))));
         }
-        file.quotas()
-                .forEach(quota ->
-                        quota.values().keySet().forEach(name -> quotas.remove(List.of(quota.entity(), name))));
+        file.quotas().forEach(quota -> quotas.remove(List.of(quota.entity(), quota.name())));
         List<String> parts = new ArrayList<>(List.of(
                 count(topics.size(), "topic") + " (" + Phrases.list(topics) + ")",
                 count(acls.size(), "ACL"),
                 count(quotas.size(), "quota")));
         parts.removeIf(part -> part.startsWith("0 "));
-        return parts.isEmpty() ? null : "Beyond the file, the cluster has and keeps " + Phrases.list(parts) + ".";
+        return parts.isEmpty()
+                ? null
+                : "The cluster also has " + Phrases.list(parts) + ", which this run does not own.";
+    }
+
+    private static String of(Item.Quota quota, String before) {
+        return "quota of " + of(quota.entity()) + ": " + quota.name() + " " + before
+                + ClusterFileWriter.number(quota.value());
     }
 
     static String count(int number, String noun) {
@@ -95,7 +116,7 @@ final class DifferencesText {
         return ClusterFileWriter.value(SettingValues.canonical(name, text));
     }
 
-    private static String of(AclBinding acl) {
+    static String of(AclBinding acl) {
         return "for " + ClusterFileWriter.name(acl.entry().principal())
                 + (acl.entry().host().equals("*")
                         ? ""

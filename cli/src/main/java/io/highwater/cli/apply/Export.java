@@ -3,17 +3,29 @@ package io.highwater.cli.apply;
 import io.highwater.broker.boot.StartRefusedException;
 import io.highwater.cli.client.ClusterConnection;
 import io.highwater.cli.client.InternalTopics;
+import io.highwater.controlplane.TopicDefinition;
 import io.highwater.text.Phrases;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.config.ConfigResource;
+import org.jspecify.annotations.Nullable;
 
 /** One run of {@code export}. It gives all that the cluster has, or fails. */
 public final class Export {
@@ -23,20 +35,37 @@ public final class Export {
     public static byte[] of(ClusterConnection connection, Consumer<String> notes) throws InterruptedException {
         List<Node> brokers = connection.confirm(line -> {}).brokers();
         Contents contents;
+        List<String> groups;
         try (ContentsReader reader = new ContentsReader(connection, brokers)) {
             SortedSet<String> names = reader.questions.topicNames();
-            BrokerQuestions.Acls acls = reader.questions.acls();
-            if (acls.hasAuthorizer() && acls.all() != null) {
+            if (reader.questions.may(AclOperation.DESCRIBE)) {
                 addTopicsOnDisks(connection, brokers, names);
             }
-            contents = reader.read(names);
+            groups = reader.questions.groupsWithSettings();
+            contents = reader.read(names, Objects.requireNonNullElse(groups, List.of()));
         }
         var acls = contents.acls();
         var quotas = contents.quotas();
-        if (acls == null || quotas == null || !contents.deniedTopics().isEmpty()) {
+        var settings = contents.brokers();
+        if (acls == null
+                || quotas == null
+                || settings == null
+                || !contents.denied().isEmpty()) {
             throw new StartRefusedException(Phrases.printable(
                     "nothing is exported, because this user needs " + String.join("; ", lackingRights(contents))));
         }
+        Consumer<String> printable = note -> notes.accept(Phrases.printable(note));
+        if (groups == null) {
+            notes.accept("Kafka before 4.1 lists no settings of groups, so the file has none");
+        }
+        if (contents.users() == null) {
+            notes.accept("the cluster does not show its users, so the file has none");
+        }
+        contents.groups().values().removeIf(Map::isEmpty);
+        Map<String, Integer> users = new HashMap<>(Objects.requireNonNullElse(contents.users(), Map.of()));
+        leaveOut(users.keySet(), DeadRules::ofUser, printable);
+        leaveOut(acls, DeadRules::of, printable);
+        leaveOut(quotas.keySet(), DeadRules::of, printable);
         note(
                 contents,
                 topic -> topic.minFactor() != topic.maxFactor(),
@@ -47,11 +76,63 @@ public final class Export {
                 topic -> topic.settings() == null,
                 notes,
                 "are being restored, so the file leaves their settings out");
-        byte[] file = ClusterFileWriter.write(contents.topics(), acls, quotas).getBytes(StandardCharsets.UTF_8);
-        if (file.length > ClusterFile.MAX_BYTES) {
-            notes.accept("apply reads at most " + Phrases.size(ClusterFile.MAX_BYTES) + ", so split this file");
+        byte[] file = ClusterFileWriter.write(
+                        new Contents(
+                                contents.topics(),
+                                contents.hasTopics(),
+                                Map.of(),
+                                settings,
+                                contents.groups(),
+                                contents.hasAuthorizer(),
+                                acls,
+                                quotas,
+                                users),
+                        defaults(contents, settings, printable))
+                .getBytes(StandardCharsets.UTF_8);
+        if (file.length > ClusterFiles.MAX_BYTES) {
+            notes.accept("apply reads at most " + Phrases.size(ClusterFiles.MAX_BYTES) + ", so split this file");
         }
         return file;
+    }
+
+    /** A file cannot have these, and the cluster does nothing by them. */
+    private static <T> void leaveOut(Set<T> items, Function<T, @Nullable String> whyDead, Consumer<String> notes) {
+        List<T> dead =
+                items.stream().filter(item -> whyDead.apply(item) != null).toList();
+        dead.forEach(item -> notes.accept(
+                "the file leaves out " + (item instanceof AclBinding acl ? "the ACL " + DifferencesText.of(acl) : item)
+                        + ", which can match nothing: " + whyDead.apply(item)));
+        dead.forEach(items::remove);
+    }
+
+    /** The dynamic ones, and always those that decide what a topic takes and keeps, because another cluster has others. */
+    private static SortedMap<String, String> defaults(
+            Contents cluster, Contents.Brokers brokers, Consumer<String> notes) {
+        SortedMap<String, String> defaults = new TreeMap<>();
+        Map<String, String> ofBroker = SettingValues.defaults(brokers.inForce());
+        for (String name : TopicDefinition.ESSENTIAL) {
+            // A managed Kafka shows only some settings of its brokers.
+            String inherited = cluster.topics().values().stream()
+                    .filter(topic ->
+                            topic.settings() != null && !topic.settings().containsKey(name) && !brokers.areHighwater())
+                    .map(topic -> topic.inForce().get(name))
+                    .filter(Objects::nonNull)
+                    .findFirst()
+                    .orElse(ofBroker.get(name));
+            defaults.put(TopicDefinition.fallbacks(name).getFirst().getKey(), inherited);
+        }
+        SortedSet<String> others = new TreeSet<>();
+        brokers.dynamic().forEach((name, value) -> {
+            if (SettingValues.isDefault(name)) {
+                defaults.put(name, value);
+            } else if (!name.startsWith("highwater.") && !name.endsWith(".throttled.rate")) {
+                others.add(name);
+            }
+        });
+        if (!others.isEmpty()) {
+            notes.accept("a file cannot have these settings of all brokers: " + Phrases.list(others));
+        }
+        return defaults;
     }
 
     /** The list of topics silently leaves out those that a user may not describe. The log directories have them all. */
@@ -76,9 +157,12 @@ public final class Export {
         if (contents.quotas() == null) {
             rights.add("DescribeConfigs on the cluster");
         }
-        if (!contents.deniedTopics().isEmpty()) {
-            rights.add("Describe and DescribeConfigs on all topics, also on "
-                    + Phrases.list(contents.deniedTopics().keySet()));
+        if (!contents.denied().isEmpty()) {
+            rights.add("Describe and DescribeConfigs on all topics and groups, also on "
+                    + Phrases.list(contents.denied().keySet().stream()
+                            .map(ConfigResource::name)
+                            .sorted()
+                            .toList()));
         }
         return rights;
     }

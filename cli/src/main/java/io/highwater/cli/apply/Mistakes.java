@@ -10,24 +10,23 @@ import java.util.List;
 import java.util.Set;
 import java.util.StringJoiner;
 
-/** Collects what is wrong with a file, so that its author learns all of it at once. */
+/** Collects what is wrong with files, so that their author learns all of it at once. */
 public final class Mistakes {
     static final int MAX_LISTED = 100;
 
-    private record Mistake(int line, String cause) {}
+    /** Aliases can repeat a mistake in very many places. */
+    private static final int MAX_KEPT = 100_000;
 
-    private final String file;
+    private record Mistake(Line line, String cause) {}
+
     /** A set, because each alias repeats the mistakes of its anchor. */
     private final Set<Mistake> found = new LinkedHashSet<>();
 
-    /** For the file of this name. */
-    public Mistakes(String file) {
-        this.file = file;
-    }
-
-    /** Lines count from 1. */
-    public void add(int line, String cause) {
+    public void add(Line line, String cause) {
         found.add(new Mistake(line, cause));
+        if (found.size() == MAX_KEPT) {
+            throw refusal();
+        }
     }
 
     /** Throws a {@link StartRefusedException} with a line for each mistake, if there are any. */
@@ -38,10 +37,8 @@ public final class Mistakes {
     }
 
     /** For a mistake after which nothing more can be checked. */
-    StartRefusedException only(int line, String cause) {
-        found.clear();
-        add(line, cause);
-        return refusal();
+    public static StartRefusedException only(Line line, String cause) {
+        return new StartRefusedException(Phrases.printable(line + ": " + cause));
     }
 
     /** Such as {@code unknown key "topic"; did you mean topics?}. */
@@ -55,16 +52,20 @@ public final class Mistakes {
     /** The first {@link #MAX_LISTED}, each after its place. */
     List<String> lines() {
         return found.stream()
-                .sorted(Comparator.comparingInt(Mistake::line))
+                .sorted(Comparator.comparing(
+                        Mistake::line, Comparator.comparing(Line::file).thenComparingInt(Line::number)))
                 .limit(MAX_LISTED)
-                .map(each -> Phrases.printable(file + ":" + each.line + ": " + each.cause))
+                .map(each -> Phrases.printable(each.line + ": " + each.cause))
                 .toList();
     }
 
     private StartRefusedException refusal() {
         StringJoiner lines = new StringJoiner(System.lineSeparator());
+        List<String> files =
+                found.stream().map(each -> each.line.file()).distinct().toList();
         if (found.size() > 1) {
-            lines.add(Phrases.printable(file) + " has " + found.size() + " mistakes"
+            lines.add((files.size() == 1 ? Phrases.printable(files.getFirst()) + " has " : "the files have ")
+                    + found.size() + " mistakes"
                     + (found.size() > MAX_LISTED ? "; the first " + MAX_LISTED + " are:" : ":"));
         }
         lines().forEach(lines::add);

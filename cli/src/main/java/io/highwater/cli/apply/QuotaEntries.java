@@ -1,6 +1,5 @@
 package io.highwater.cli.apply;
 
-import io.highwater.cli.apply.ClusterFile.Quota;
 import io.highwater.cli.apply.YamlNodes.Field;
 import io.highwater.text.Phrases;
 import java.util.HashMap;
@@ -8,8 +7,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.jspecify.annotations.Nullable;
@@ -30,25 +31,37 @@ final class QuotaEntries {
             Stream.of(TYPES, List.of(DEFAULT), QUOTAS).flatMap(List::stream).toList();
     private static final Pattern NUMBER = Pattern.compile("[0-9]+(\\.[0-9]+)?([eE][-+]?[0-9]+)?");
 
+    /** Also those whose entry has no value. */
+    final Map<ClientQuotaEntity, Line> entities = new LinkedHashMap<>();
+
     private final YamlNodes yaml;
     private final Mistakes mistakes;
+    private final Definitions<ClientQuotaEntity, List<Item.Quota>> quotas;
 
     QuotaEntries(YamlNodes yaml, Mistakes mistakes) {
         this.yaml = yaml;
         this.mistakes = mistakes;
+        this.quotas = new Definitions<>(
+                mistakes, values -> values.stream().collect(Collectors.toMap(Item.Quota::name, Item.Quota::value)));
     }
 
-    List<Quota> read(Field all) {
-        Map<ClientQuotaEntity, Quota> quotas = new LinkedHashMap<>();
-        for (Field entry : yaml.list(all)) {
-            Map<String, Field> fields = yaml.mapping(new Field("a quota", entry.line(), entry.value()), KEYS);
-            Quota quota = new Quota(entity(fields, entry), values(fields, entry), entry.line());
-            Quota first = quotas.putIfAbsent(quota.entity(), quota);
-            if (first != null && !quota.entity().entries().isEmpty()) {
-                mistakes.add(entry.line(), "the quotas of these clients are already in line " + first.line());
-            }
-        }
-        return List.copyOf(quotas.values());
+    List<Item.Quota> all() {
+        return quotas.values().stream().flatMap(List::stream).toList();
+    }
+
+    void read(Field entry) {
+        Map<String, Field> fields = yaml.mapping(entry.named("a quota"), KEYS);
+        ClientQuotaEntity entity = entity(fields, entry);
+        Optional.ofNullable(DeadRules.of(entity))
+                .ifPresent(why -> mistakes.add(entry.line(), "this quota can match nothing: " + why));
+        entities.putIfAbsent(entity, entry.line());
+        quotas.add(
+                entity,
+                values(fields).entrySet().stream()
+                        .map(each -> new Item.Quota(entity, each.getKey(), each.getValue(), entry.line()))
+                        .toList(),
+                entry.line(),
+                "the quota of these clients");
     }
 
     private ClientQuotaEntity entity(Map<String, Field> fields, Field entry) {
@@ -57,8 +70,7 @@ final class QuotaEntries {
                 .map(fields::get)
                 .filter(Objects::nonNull)
                 .forEach(field -> names.put(field.key(), yaml.text(field)));
-        Field defaults = fields.get(DEFAULT);
-        for (Field field : defaults == null ? List.<Field>of() : yaml.oneOrMore(defaults)) {
+        for (Field field : yaml.oneOrMore(fields.get(DEFAULT))) {
             String type = yaml.text(field);
             if (type != null && !TYPES.contains(type)) {
                 mistakes.add(field.line(), Mistakes.unknown("default", type, TYPES));
@@ -73,10 +85,7 @@ final class QuotaEntries {
         return new ClientQuotaEntity(names);
     }
 
-    private Map<String, Double> values(Map<String, Field> fields, Field entry) {
-        if (QUOTAS.stream().noneMatch(fields::containsKey)) {
-            mistakes.add(entry.line(), "a quota needs at least one of " + String.join(", ", QUOTAS));
-        }
+    private Map<String, Double> values(Map<String, Field> fields) {
         Map<String, Double> values = new TreeMap<>();
         for (Field field : fields.values()) {
             String text = QUOTAS.contains(field.key()) ? yaml.text(field) : null;

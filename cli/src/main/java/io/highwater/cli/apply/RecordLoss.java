@@ -4,7 +4,10 @@ import static org.apache.kafka.common.config.TopicConfig.CLEANUP_POLICY_COMPACT;
 import static org.apache.kafka.common.config.TopicConfig.CLEANUP_POLICY_CONFIG;
 import static org.apache.kafka.common.config.TopicConfig.CLEANUP_POLICY_DELETE;
 import static org.apache.kafka.common.config.TopicConfig.DELETE_RETENTION_MS_CONFIG;
+import static org.apache.kafka.common.config.TopicConfig.FLUSH_MESSAGES_INTERVAL_CONFIG;
+import static org.apache.kafka.common.config.TopicConfig.FLUSH_MS_CONFIG;
 import static org.apache.kafka.common.config.TopicConfig.MIN_COMPACTION_LAG_MS_CONFIG;
+import static org.apache.kafka.common.config.TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG;
 import static org.apache.kafka.common.config.TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG;
 import static org.apache.kafka.common.config.TopicConfig.RETENTION_BYTES_CONFIG;
 import static org.apache.kafka.common.config.TopicConfig.RETENTION_MS_CONFIG;
@@ -15,7 +18,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a change of a topic's settings lets records go that would have stayed. Pure.
+ * Decides whether a change of settings lets records go that would have stayed, at once or after a failure. Pure.
  *
  * @param before the values in force
  * @param after the same afterwards. One that is missing is a default that cannot be read, and may be anything
@@ -37,6 +40,18 @@ record RecordLoss(Map<String, String> before, Map<String, String> after) {
                 mayTurn(name, false) ? "deletes the records in the tiered store" : null;
             case UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG ->
                 mayTurn(name, true) ? "lets a replica lead that lacks acknowledged records" : null;
+            case MIN_IN_SYNC_REPLICAS_CONFIG ->
+                count(after, name) < count(before, name) ? "acknowledges records with fewer copies" : null;
+            case FLUSH_MESSAGES_INTERVAL_CONFIG, FLUSH_MS_CONFIG ->
+                (after.containsKey(name) ? limit(after, name) : Long.MAX_VALUE) > limit(before, name)
+                        ? "leaves records unflushed for longer"
+                        : null;
+            case "errors.deadletterqueue.group.enable" -> mayTurn(name, false) ? "takes no more dead letters" : null;
+            case "errors.deadletterqueue.topic.name" ->
+                !before.getOrDefault(name, "").isBlank()
+                                && after.getOrDefault(name, "").isBlank()
+                        ? "gives records up without a dead letter"
+                        : null;
             default -> null;
         };
     }
@@ -66,6 +81,10 @@ record RecordLoss(Map<String, String> before, Map<String, String> after) {
 
     private boolean shrinks(String name) {
         return limit(after, name) < limit(before, name);
+    }
+
+    private static int count(Map<String, String> values, String name) {
+        return value(values, name) instanceof Integer count ? count : 1;
     }
 
     /** A negative value is no limit. */

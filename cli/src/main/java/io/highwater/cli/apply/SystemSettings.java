@@ -41,7 +41,7 @@ final class SystemSettings {
             }
             giveBack(settings, pending, saved.settings());
         }
-        settings.keySet().removeAll(TopicDefinition.TEMPORARY);
+        settings.keySet().removeIf(name -> TopicDefinition.TEMPORARY.contains(name) || SettingValues.isDropped(name));
         return settings;
     }
 

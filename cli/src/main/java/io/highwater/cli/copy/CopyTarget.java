@@ -2,12 +2,8 @@ package io.highwater.cli.copy;
 
 import static org.apache.kafka.common.config.TopicConfig.CLEANUP_POLICY_CONFIG;
 import static org.apache.kafka.common.config.TopicConfig.CLEANUP_POLICY_DELETE;
-import static org.apache.kafka.common.config.TopicConfig.DELETE_RETENTION_MS_CONFIG;
-import static org.apache.kafka.common.config.TopicConfig.MAX_MESSAGE_BYTES_CONFIG;
-import static org.apache.kafka.common.config.TopicConfig.MESSAGE_TIMESTAMP_AFTER_MAX_MS_CONFIG;
 import static org.apache.kafka.common.config.TopicConfig.MESSAGE_TIMESTAMP_BEFORE_MAX_MS_CONFIG;
 import static org.apache.kafka.common.config.TopicConfig.MESSAGE_TIMESTAMP_TYPE_CONFIG;
-import static org.apache.kafka.common.config.TopicConfig.MIN_COMPACTION_LAG_MS_CONFIG;
 import static org.apache.kafka.common.config.TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG;
 import static org.apache.kafka.common.config.TopicConfig.RETENTION_BYTES_CONFIG;
 import static org.apache.kafka.common.config.TopicConfig.RETENTION_MS_CONFIG;
@@ -37,26 +33,12 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.record.TimestampType;
 import org.jspecify.annotations.Nullable;
 
 /** Checks that a topic would keep what is copied into it, or creates one that does. */
 final class CopyTarget {
-    /** These decide what a topic takes and keeps, so the defaults of another cluster must not change them. */
-    private static final List<String> ESSENTIAL = List.of(
-            CLEANUP_POLICY_CONFIG,
-            RETENTION_MS_CONFIG,
-            RETENTION_BYTES_CONFIG,
-            DELETE_RETENTION_MS_CONFIG,
-            MIN_COMPACTION_LAG_MS_CONFIG,
-            TopicConfig.MAX_COMPACTION_LAG_MS_CONFIG,
-            MAX_MESSAGE_BYTES_CONFIG,
-            MESSAGE_TIMESTAMP_TYPE_CONFIG,
-            MESSAGE_TIMESTAMP_BEFORE_MAX_MS_CONFIG,
-            MESSAGE_TIMESTAMP_AFTER_MAX_MS_CONFIG);
-
     private static final String TIERING = "tiered storage";
 
     private final CopyRun run;
@@ -79,7 +61,7 @@ final class CopyTarget {
     static Map<String, String> essentialOf(@Nullable Config settings) {
         return settings == null
                 ? Map.of()
-                : ESSENTIAL.stream()
+                : TopicDefinition.ESSENTIAL.stream()
                         .map(settings::get)
                         .filter(each -> each != null && each.value() != null)
                         .collect(Collectors.toMap(ConfigEntry::name, ConfigEntry::value));
@@ -265,7 +247,10 @@ final class CopyTarget {
                 .put(name, value));
         Map<String, String> accepted = new TreeMap<>();
         // The others are tried beside these, which a copy cannot do without.
-        ESSENTIAL.stream().map(groups::remove).filter(Objects::nonNull).forEach(accepted::putAll);
+        TopicDefinition.ESSENTIAL.stream()
+                .map(groups::remove)
+                .filter(Objects::nonNull)
+                .forEach(accepted::putAll);
         var unusedOfEssential = topic.settingsIfCreated(1, replicas, accepted);
         for (var group : groups.entrySet()) {
             Map<String, String> tried = new TreeMap<>(accepted);

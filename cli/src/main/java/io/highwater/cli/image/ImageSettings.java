@@ -124,7 +124,7 @@ public final class ImageSettings {
     }
 
     /** Reads the topics, ACLs and quotas that the variables name. */
-    public List<ClusterFile> preparingFiles() {
+    public @Nullable ClusterFile preparingFiles() {
         return PreparingFiles.of(null, variables.all());
     }
 

@@ -1,9 +1,8 @@
 package io.highwater.cli.image;
 
 import io.highwater.cli.apply.ClusterFile;
+import io.highwater.cli.apply.ClusterFiles;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -14,21 +13,23 @@ public final class PreparingFiles {
     private PreparingFiles() {}
 
     /**
-     * The file first, and then the topics of the variable.
+     * The file first, and then the topics of the variable. Null if there is neither.
      *
      * @param option the file of {@code --apply}, which wins over that of a variable
      * @param variables those of a container; empty outside one
      */
-    public static List<ClusterFile> of(@Nullable Path option, Map<String, String> variables) {
-        List<ClusterFile> files = new ArrayList<>();
+    public static @Nullable ClusterFile of(@Nullable Path option, Map<String, String> variables) {
+        ClusterFiles files = new ClusterFiles();
         String named = variables.getOrDefault(FILE, "");
         if (option != null || !named.isEmpty()) {
-            files.add(ClusterFile.read(option != null ? option : Path.of(named)));
+            files = files.add(option != null ? option : Path.of(named));
         }
         String topics = variables.getOrDefault(TopicsVariable.NAME, "");
         if (!topics.isBlank()) {
-            files.add(TopicsVariable.parse(topics, variables.getOrDefault(TopicsVariable.NAME + "_SEPARATOR", "")));
+            files = files.add(
+                    TopicsVariable.asFile(topics, variables.getOrDefault(TopicsVariable.NAME + "_SEPARATOR", "")),
+                    TopicsVariable.NAME);
         }
-        return files;
+        return files.isEmpty() ? null : files.result();
     }
 }

@@ -1,6 +1,6 @@
 package io.highwater.cli.image;
 
-import io.highwater.cli.apply.ClusterFile;
+import io.highwater.cli.apply.Line;
 import io.highwater.cli.apply.Mistakes;
 import io.highwater.text.Phrases;
 import java.util.ArrayList;
@@ -21,8 +21,8 @@ final class TopicsVariable {
     private TopicsVariable() {}
 
     /** @param separators each character is one, as in the shell's IFS; empty for the comma */
-    static ClusterFile parse(String text, String separators) {
-        Mistakes mistakes = new Mistakes(NAME);
+    static String asFile(String text, String separators) {
+        Mistakes mistakes = new Mistakes();
         StringJoiner lines = new StringJoiner("\n", "{topics: {", "}}");
         Set<String> seen = new HashSet<>();
         int number = 0;
@@ -30,13 +30,15 @@ final class TopicsVariable {
             number++;
             String[] parts = entry.split(":", -1);
             if (parts.length < 3 || parts.length > 4) {
-                mistakes.add(number, Phrases.quoted(entry) + " is not NAME:PARTITIONS:REPLICAS[:CLEANUP_POLICY]");
+                mistakes.add(
+                        new Line(NAME, number),
+                        Phrases.quoted(entry) + " is not NAME:PARTITIONS:REPLICAS[:CLEANUP_POLICY]");
             } else {
                 lines.add(seen.add(entry) ? asYaml(parts) : ""); // that image takes an entry twice
             }
         }
         mistakes.throwIfAny();
-        return ClusterFile.parse(lines.toString(), NAME);
+        return lines.toString();
     }
 
     private static List<String> entries(String text, String separators) {

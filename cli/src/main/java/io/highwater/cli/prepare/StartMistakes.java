@@ -2,14 +2,18 @@ package io.highwater.cli.prepare;
 
 import io.highwater.broker.boot.Node;
 import io.highwater.broker.config.BrokerConfig;
+import io.highwater.broker.config.SettingTable;
 import io.highwater.cli.apply.ClusterFile;
+import io.highwater.cli.apply.Item;
 import io.highwater.cli.apply.Mistakes;
 import io.highwater.cli.apply.SettingValues;
+import io.highwater.cli.apply.Settings;
 import io.highwater.controlplane.Hosts;
 import io.highwater.controlplane.format.NodeFormat;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.resource.ResourceType;
@@ -19,27 +23,20 @@ final class StartMistakes {
     private StartMistakes() {}
 
     /** Those that are mistakes for every Highwater. */
-    static void check(List<ClusterFile> files) {
-        Map<String, String> places = new HashMap<>();
-        for (ClusterFile file : files) {
-            Mistakes mistakes = new Mistakes(file.name());
-            for (ClusterFile.Topic topic : file.topics()) {
-                String first = places.putIfAbsent(topic.name(), file.name() + ":" + topic.line());
-                if (first != null) {
-                    mistakes.add(topic.line(), topic.name() + " is already in " + first);
-                }
-                if (topic.settings() != null) {
-                    topic.settings().forEach((name, given) -> checkSetting(name, given, mistakes));
-                }
-            }
-            mistakes.throwIfAny();
-        }
+    static void check(ClusterFile file) {
+        Mistakes mistakes = new Mistakes();
+        file.topics().stream()
+                .map(Item.Topic::settings)
+                .filter(Objects::nonNull)
+                .forEach(settings -> check(SettingTable.TOPIC, settings, mistakes));
+        file.groups().values().forEach(settings -> check(SettingTable.GROUP, settings, mistakes));
+        mistakes.throwIfAny();
     }
 
     /** For a cluster that cannot have more brokers than these. */
     static void checkFactors(ClusterFile file, int brokers) {
-        Mistakes mistakes = new Mistakes(file.name());
-        for (ClusterFile.Topic topic : file.topics()) {
+        Mistakes mistakes = new Mistakes();
+        for (Item.Topic topic : file.topics()) {
             Short factor = topic.replicationFactor();
             if (factor != null && factor > brokers) {
                 mistakes.add(topic.line(), "topic " + topic.name() + " cannot be created: " + tooFew(factor, brokers));
@@ -55,8 +52,8 @@ final class StartMistakes {
 
     /** For a new node with these settings. */
     static void checkAcls(ClusterFile file, Map<String, String> settings) {
-        Mistakes mistakes = new Mistakes(file.name());
-        List<ClusterFile.Acl> ofCluster = file.acls().stream()
+        Mistakes mistakes = new Mistakes();
+        List<Item.Acl> ofCluster = file.acls().stream()
                 .filter(acl -> acl.binding().pattern().resourceType() == ResourceType.CLUSTER)
                 .toList();
         if (!file.acls().isEmpty()
@@ -89,10 +86,9 @@ final class StartMistakes {
                         .stream().map(Hosts::withoutPort).allMatch(Hosts::isLocalhost);
     }
 
-    private static void checkSetting(String name, ClusterFile.Setting given, Mistakes mistakes) {
-        String mistake = SettingValues.mistakeIn(name, given.value());
-        if (mistake != null) {
-            mistakes.add(given.line(), mistake);
-        }
+    private static void check(SettingTable table, Settings settings, Mistakes mistakes) {
+        settings.byName()
+                .forEach((name, value) -> Optional.ofNullable(SettingValues.mistakeIn(table, name, value.text()))
+                        .ifPresent(mistake -> mistakes.add(value.line(), mistake)));
     }
 }

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeSet;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsSynonym;
@@ -21,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Creates the response for each kind of resource, as Kafka does. */
 final class SettingsView {
+    /** Kafka hides these like all that it does not define. With them, {@code apply} can tell whom it would lock out. */
+    private static final Set<String> OF_AUTHORIZER = Set.of("super.users", "allow.everyone.if.no.acl.found");
+
     private static final Map<String, ConfigDef.ConfigKey> OF_TOPICS = TopicDefinition.SETTINGS.configKeys();
 
     private final LiveConfig.State state;
@@ -117,7 +121,7 @@ final class SettingsView {
 
     private void brokerSetting(String name, @Nullable String text) {
         Setting setting = BrokerSources.setting(name);
-        boolean sensitive = setting == null || setting.sensitive();
+        boolean sensitive = setting == null ? !OF_AUTHORIZER.contains(name) : setting.sensitive();
         Setting known = SettingTable.BROKER.find(name);
         String value = known == null || (text != null && DynamicSettings.hasVariable(text))
                 ? text

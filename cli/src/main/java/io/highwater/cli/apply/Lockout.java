@@ -1,0 +1,195 @@
+package io.highwater.cli.apply;
+
+import static org.apache.kafka.common.acl.AclOperation.ALTER;
+import static org.apache.kafka.common.acl.AclOperation.CLUSTER_ACTION;
+
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.security.JaasContext;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the principals that a run could lock out, although the cluster or the next run depends on them. No cluster says who
+ * its nodes are, so each principal with {@code cluster-action} may be one. Pure.
+ */
+final class Lockout {
+    private final @Nullable String own;
+    private final boolean allowsEveryone;
+    private final boolean nodesUseScram;
+
+    /** Null if the cluster hides them, or has no authorizer. */
+    private final @Nullable Set<String> superUsers;
+
+    private final Set<AclBinding> before;
+    private final Set<AclBinding> after;
+    private final Set<String> granted = new HashSet<>();
+    private final AccessDifferences changes;
+    private final boolean prunes;
+
+    /** A change that needs a flag, and the reason as a clause. */
+    record Risk(String principal, Line line, String reason) {}
+
+    /** @param own the principal of this run; null if its settings do not show it */
+    Lockout(Differences all, boolean prunes, @Nullable String own) {
+        Contents.Brokers brokers = all.cluster.brokers();
+        Map<String, String> settings = brokers == null ? Map.of() : brokers.inForce();
+        this.own = own;
+        this.changes = all.access;
+        this.prunes = prunes;
+        allowsEveryone = Boolean.parseBoolean(
+                settings.getOrDefault("allow.everyone.if.no.acl.found", "").strip());
+        nodesUseScram = Stream.of("sasl.mechanism.inter.broker.protocol", "sasl.mechanism.controller.protocol")
+                .anyMatch(name -> settings.getOrDefault(name, "").startsWith("SCRAM"));
+        superUsers = brokers == null || brokers.hidden().contains("super.users") || !all.cluster.hasAuthorizer()
+                ? null
+                : Stream.of(settings.getOrDefault("super.users", "").split(";", -1))
+                        .map(String::strip)
+                        .filter(name -> !name.isEmpty())
+                        .collect(Collectors.toSet());
+        Set<AclBinding> present = Objects.requireNonNullElse(all.cluster.acls(), Set.of());
+        Stream.concat(present.stream(), changes.acls.stream().map(Item.Acl::binding))
+                .forEach(acl -> granted.add(acl.entry().principal()));
+        before = present.stream().filter(Lockout::isOnCluster).collect(Collectors.toSet());
+        after = new HashSet<>(before);
+        changes.acls.stream()
+                .map(Item.Acl::binding)
+                .filter(Lockout::isOnCluster)
+                .forEach(after::add);
+        removedAcls().forEach(acl -> after.remove(acl.binding()));
+    }
+
+    /** The principal that a client with these settings gets by default; null for a certificate, a token or Kerberos. */
+    static @Nullable String ownPrincipal(AdminClientConfig config) {
+        SecurityProtocol protocol =
+                SecurityProtocol.forName(config.getString(AdminClientConfig.SECURITY_PROTOCOL_CONFIG));
+        if (protocol == SecurityProtocol.PLAINTEXT || protocol == SecurityProtocol.SSL) {
+            return protocol == SecurityProtocol.PLAINTEXT ? KafkaPrincipal.ANONYMOUS.toString() : null;
+        }
+        Map<String, ?> options = JaasContext.loadClientContext(config.values())
+                .configurationEntries()
+                .getFirst()
+                .getOptions();
+        return options.get("username") instanceof String name && !options.containsKey("tokenauth")
+                ? Ownership.USER + name
+                : null;
+    }
+
+    /** At most one for each principal. */
+    Collection<Risk> risks() {
+        Map<String, Risk> risks = new TreeMap<>();
+        Consumer<Risk> add = risk -> risks.putIfAbsent(risk.principal, risk);
+        Stream.concat(changes.acls.stream(), removedAcls().stream())
+                .filter(acl -> isOnCluster(acl.binding()))
+                .findFirst()
+                .ifPresent(first -> checkCluster(first.line(), add));
+        for (Item.Acl acl : removedAcls()) {
+            String principal = acl.binding().entry().principal();
+            if (acl.binding().entry().permissionType() == AclPermissionType.ALLOW
+                    && isGrantedClusterAction(principal)
+                    && !isSuperUser(principal)) {
+                add.accept(new Risk(principal, acl.line(), "loses a right, and has cluster-action, as the nodes do"));
+            }
+        }
+        for (Item.User user : prunes ? changes.surplusUsers : List.<Item.User>of()) {
+            if (user.principal().equals(own) || mayBeNodesLogin(user)) {
+                add.accept(new Risk(
+                        user.principal(),
+                        user.line(),
+                        "loses its password, and "
+                                + (user.principal().equals(own)
+                                        ? "runs this command"
+                                        : "may be the login of the nodes")));
+            }
+        }
+        return risks.values();
+    }
+
+    /** A super user needs no ACL, so one without any may be that. */
+    boolean mayBeNodesLogin(Item.User user) {
+        return nodesUseScram
+                && (isGrantedClusterAction(user.principal())
+                        || (superUsers == null ? !granted.contains(user.principal()) : isSuperUser(user.principal())));
+    }
+
+    private void checkCluster(Line line, Consumer<Risk> add) {
+        Set<String> principals =
+                before.stream().map(acl -> acl.entry().principal()).collect(Collectors.toSet());
+        Optional.ofNullable(own).ifPresent(principals::add);
+        principals.removeIf(this::isSuperUser);
+        for (String principal : principals) {
+            if (loses(principal, ALTER) && (own == null || principal.equals(own))) {
+                add.accept(new Risk(
+                        principal,
+                        line,
+                        "loses alter on the cluster, and " + (own == null ? "may run" : "runs") + " this command"));
+            } else if (isGrantedClusterAction(principal) && loses(principal, CLUSTER_ACTION)) {
+                add.accept(new Risk(principal, line, "loses cluster-action, which the nodes need"));
+            }
+        }
+        boolean hasNodes = superUsers == null
+                || !superUsers.isEmpty()
+                || after.stream()
+                        .anyMatch(acl -> !hostsOf(acl.entry().principal(), CLUSTER_ACTION, after)
+                                .isEmpty());
+        if (allowsEveryone && before.isEmpty() && !hasNodes) {
+            add.accept(new Risk(
+                    Ownership.EVERYONE,
+                    line,
+                    "loses cluster-action by the first ACL on the cluster, and the nodes are no super.users"));
+        }
+    }
+
+    private boolean isGrantedClusterAction(String principal) {
+        return !before.isEmpty() && !hostsOf(principal, CLUSTER_ACTION, before).isEmpty();
+    }
+
+    private boolean isSuperUser(String principal) {
+        return superUsers != null && superUsers.contains(principal);
+    }
+
+    private boolean loses(String principal, AclOperation operation) {
+        Set<String> left = hostsOf(principal, operation, after);
+        return !left.contains("*") && !left.containsAll(hostsOf(principal, operation, before));
+    }
+
+    /** From where these ACLs of the cluster allow it. A deny from any host counts for all. */
+    private Set<String> hostsOf(String principal, AclOperation operation, Set<AclBinding> acls) {
+        List<AccessControlEntry> entries = acls.stream()
+                .map(AclBinding::entry)
+                .filter(entry -> (entry.principal().equals(principal)
+                                || entry.principal().equals(Ownership.EVERYONE))
+                        && (entry.operation() == operation || entry.operation() == AclOperation.ALL))
+                .toList();
+        if (entries.stream().anyMatch(entry -> entry.permissionType() == AclPermissionType.DENY)) {
+            return Set.of();
+        }
+        return acls.isEmpty() && allowsEveryone
+                ? Set.of("*")
+                : entries.stream().map(AccessControlEntry::host).collect(Collectors.toSet());
+    }
+
+    private List<Item.Acl> removedAcls() {
+        return prunes ? changes.surplusAcls : List.of();
+    }
+
+    private static boolean isOnCluster(AclBinding acl) {
+        return acl.pattern().resourceType() == ResourceType.CLUSTER;
+    }
+}
