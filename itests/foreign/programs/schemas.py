@@ -1,4 +1,4 @@
-"""schemas.py HIGHWATER SERVERS REGISTRY FOLDER: compares what confluent-kafka and `highwater consume` decode."""
+"""schemas.py HIGHWATER SERVERS REGISTRY FOLDER: compares what confluent-kafka and Highwater decode and encode."""
 
 import base64
 import datetime as dt
@@ -9,7 +9,7 @@ import uuid
 from decimal import Decimal
 from pathlib import Path
 
-from confluent_kafka import Producer
+from confluent_kafka import OFFSET_BEGINNING, Consumer, Producer, TopicPartition
 from confluent_kafka.schema_registry import Schema, SchemaReference, SchemaRegistryClient
 from confluent_kafka.schema_registry.avro import AvroDeserializer, AvroSerializer
 from confluent_kafka.schema_registry.confluent import meta_pb2
@@ -23,9 +23,12 @@ from google.protobuf.message import Message
 from google.type import date_pb2, money_pb2
 
 highwater, servers, url, folder = sys.argv[1:]
-registry = SchemaRegistryClient({"url": url})
+registry = SchemaRegistryClient(
+    {"url": url, "basic.auth.user.info": "shop:password", "ssl.ca.location": str(Path(folder, "ca.pem"))}
+)
 producer = Producer({"bootstrap.servers": servers})
 expected: dict[str, list[dict[str, object]]] = {}
+readers: dict[str, list] = {}
 NAMING = {"subject.name.strategy.type": "TOPIC"}
 
 
@@ -78,6 +81,7 @@ def send(topic, value, write, read, key=None, schema_id=None):
         stored["value"] = b"\0" + schema_id.to_bytes(4, "big") + stored["value"][5:]
     producer.produce(topic, partition=0, **stored)
     expected.setdefault(topic, []).append(decoded)
+    readers.setdefault(topic, []).append(read)
 
 
 def record(name, /, **fields):
@@ -197,16 +201,47 @@ def json_schema():
         send("json", order, JSONSerializer(schema, registry, conf=NAMING), JSONDeserializer(None, None, registry, NAMING))
 
 
+def run(*words, lines=None):
+    command = [highwater, *words, "--json", "--command-config", str(Path(folder, "client.properties"))]
+    done = subprocess.run(command, input=lines, capture_output=True, text=True, check=False)
+    if done.returncode or done.stderr:
+        sys.exit(f"{' '.join(words)}: {done.stderr.strip()}")
+    return done.stdout
+
+
+def without_names(value):
+    return {name: each for name, each in value.items() if name != "@type"}
+
+
+def check_decoding(topic, records):
+    lines = run("consume", topic).splitlines()
+    found = [json.loads(line, parse_float=Decimal)["decoded"] for line in lines]
+    found = [{name: without_names(each[name]) for name in ("key", "value") if name in each} for each in found]
+    if found != records:
+        sys.exit(f"{found}\n{records}\nthe topic {topic} is decoded to other values")
+    return lines
+
+
+def check_encoding(topic, records, lines):
+    """Each line keeps only its decoded parts, so that no stored byte can be sent again."""
+    parts = [line[line.index('"decoded":') : line.rindex(',"checksum"')] for line in lines]
+    run("produce", topic, lines="".join("{" + part + "}}\n" for part in parts))
+    consumer = Consumer({"bootstrap.servers": servers, "group.id": "unused", "enable.auto.commit": False})
+    consumer.assign([TopicPartition(topic, 0, OFFSET_BEGINNING)])
+    written = consumer.consume(2 * len(records), 60)[len(records) :]
+    consumer.close()
+    for wanted, read, each in zip(records, readers[topic], written, strict=True):
+        stored = {"key": each.key(), "value": each.value()}
+        found = {name: plain(read(stored[name], SerializationContext(topic, name))) for name in wanted}
+        if found != wanted:
+            sys.exit(f"{found}\n{wanted}\nthe topic {topic} is encoded to other values")
+
+
 avro()
 protobuf()
 json_schema()
 if producer.flush(60):
     sys.exit("the records were not written")
-for topic, records in expected.items():
-    command = [highwater, "consume", topic, "--json", "--bootstrap-server", servers, "--schema-registry", url]
-    run = subprocess.run(command, capture_output=True, text=True, check=False)
-    found = [json.loads(line, parse_float=Decimal).get("decoded", {}) for line in run.stdout.splitlines()]
-    found = [{name: part for name, part in each.items() if name != "checksum"} for each in found]
-    if run.stderr or found != records:
-        sys.exit(f"{run.stderr}{found}\n{records}\nthe topic {topic} is decoded to other values")
-    print(f"{topic}: {len(records)} records are equal")
+for name, all_records in expected.items():
+    check_encoding(name, all_records, check_decoding(name, all_records))
+    print(f"{name}: {len(all_records)} records are equal in both directions")

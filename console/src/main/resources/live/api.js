@@ -19,7 +19,7 @@ const TIMEOUT_MS = 35_000;
  * @typedef {{records: number, reason: string, text: string}} Undecoded
  * @typedef {{partition: number, reason: string}} Waiting
  * @typedef {{partition: number, firstOffset: number, endOffset: number, reason: string, text: string}} Skipped
- * @typedef {{topicId: string, partitions: number, sinceMs: number | null, untilMs: number | null}} Bounds
+ * @typedef {{topicId: string, partitions: number, topicPartitions: number, sinceMs: number | null, untilMs: number | null}} Bounds
  * @typedef {{records: Shown[], next: string | null, passed: number, left: number, uncounted: number, waiting: Waiting[],
  *   skipped: Skipped[], undecoded?: Undecoded, note: string | null, bounds: Bounds, coverage: Coverage}} Step
  */

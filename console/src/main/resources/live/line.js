@@ -9,12 +9,13 @@ const CHUNK_BYTES = 8192;
 
 /**
  * @param {string} topic
+ * @param {number | undefined} partitions how many it has
  * @param {Shown} record
  * @param {Parts} parts
  */
-export function lineOf(topic, { partition, offset, timestamp, transaction }, { key, value, headers }) {
-  return `${JSON.stringify({ topic, partition, offset, timestamp, transaction, key: exactly(key), value: exactly(value),
-    headers: headers.map((each) => ({ key: exactly(each.key), value: exactly(each.value) })) })}\n`;
+export function lineOf(topic, partitions, { partition, offset, timestamp, transaction }, { key, value, headers }) {
+  return `${JSON.stringify({ topic, partition, partitions, offset, timestamp, transaction, key: exactly(key),
+    value: exactly(value), headers: headers.map((each) => ({ key: exactly(each.key), value: exactly(each.value) })) })}\n`;
 }
 
 /**

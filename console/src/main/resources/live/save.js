@@ -91,7 +91,7 @@ export class MatchFile {
       const record = found[this.#taken++];
       try {
         const parts = record.cut ? storedParts(await this.#readWhole(record)) : shownParts(record);
-        const line = lineOf(this.#search.topic, record, parts);
+        const line = lineOf(this.#search.topic, this.#search.bounds?.topicPartitions, record, parts);
         this.#lines.push({ partition: record.partition, offset: record.offset, line, transaction: record.transaction });
         this.#chars += line.length;
         this.#failuresInRow = 0;

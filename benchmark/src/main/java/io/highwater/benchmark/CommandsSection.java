@@ -5,6 +5,7 @@ import io.highwater.benchmark.Section.Scenario;
 import io.highwater.benchmark.commands.ApplyLoad;
 import io.highwater.benchmark.commands.CopyLoad;
 import io.highwater.benchmark.commands.DecodeLoad;
+import io.highwater.benchmark.commands.EncodeLoad;
 import io.highwater.benchmark.commands.OrderFormat;
 import io.highwater.benchmark.load.MeasuredLoad;
 import io.highwater.benchmark.measure.Alternation;
@@ -31,6 +32,9 @@ record CommandsSection(double length, double size) {
                         decode("avro", OrderFormat.AVRO, 1_000_000),
                         decode("protobuf-small", OrderFormat.PROTOBUF, 1000),
                         decode("protobuf", OrderFormat.PROTOBUF, 1_000_000),
+                        encode("to-avro-small", OrderFormat.AVRO, 1000),
+                        encode("to-avro", OrderFormat.AVRO, 1_000_000),
+                        encode("to-protobuf", OrderFormat.PROTOBUF, 1_000_000),
                         copy("copy-small", 1000, 1),
                         copy("copy", 3_000_000, 12),
                         copy("copy-wide", 1_000_000, 300),
@@ -43,6 +47,13 @@ record CommandsSection(double length, double size) {
                 name,
                 format.title() + ", " + counted(records, "records"),
                 cluster -> new DecodeLoad(cluster, format, scaled(records)));
+    }
+
+    private Scenario encode(String name, OrderFormat format, int records) {
+        return scenario(
+                name,
+                counted(records, "lines") + " to " + format.title(),
+                cluster -> new EncodeLoad(cluster, format, scaled(records)));
     }
 
     private Scenario copy(String name, int records, int partitions) {

@@ -4,13 +4,10 @@ import io.highwater.cli.records.ChosenTopic;
 import io.highwater.cli.records.LineConsumer;
 import io.highwater.cli.records.LineDecoder;
 import io.highwater.cli.records.ReadRange;
-import io.highwater.console.schema.RegistrySettings;
 import io.highwater.scheduling.Clock;
 import io.highwater.text.TimeReader;
 import java.time.DateTimeException;
 import java.time.Instant;
-import java.util.HashSet;
-import java.util.Set;
 import java.util.function.BiFunction;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 
@@ -102,12 +99,7 @@ final class ConsumeCommand extends RecordsCommand {
                 group.value(),
                 follow.isGiven(),
                 count.or(Long.MAX_VALUE));
-        Set<String> known = new HashSet<>(ConsumerConfig.configNames());
-        set.values().stream()
-                .map(each -> each.split("=", 2)[0].trim())
-                .filter(RegistrySettings::isOfRegistry)
-                .forEach(known::add);
-        ChosenTopic topic = topic(known, group.isGiven());
+        ChosenTopic topic = topic(ConsumerConfig.configNames(), group.isGiven());
         try (LineDecoder decoder = LineDecoder.of(topic, registry.value(), shell)) {
             return new LineConsumer(topic, format(), range, decoder, shell).run();
         }

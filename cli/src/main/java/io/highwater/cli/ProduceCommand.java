@@ -2,6 +2,8 @@ package io.highwater.cli;
 
 import io.highwater.broker.boot.Reason;
 import io.highwater.broker.boot.StartRefusedException;
+import io.highwater.cli.records.ChosenTopic;
+import io.highwater.cli.records.LineEncoder;
 import io.highwater.cli.records.LineProducer;
 import io.highwater.cli.records.LineRecord;
 import io.highwater.text.Phrases;
@@ -29,6 +31,14 @@ final class ProduceCommand extends RecordsCommand {
     private final Option<Boolean> repartition =
             flag("--repartition", "with --json: ignore the partitions of the lines");
 
+    private final Option<Boolean> force =
+            flag("--force", "with --json: also write records that retention would delete at once");
+    private final Option<String> registry = text(
+            "--schema-registry URL",
+            "encode JSON with the topic's Avro, Protobuf or JSON Schema; by default the client's schema.registry.url");
+    private final Option<String> schema =
+            text("--schema ID|SUBJECT", "encode the values with this schema, in place of the topic's newest");
+
     ProduceCommand() {
         super(
                 "produce",
@@ -46,6 +56,7 @@ final class ProduceCommand extends RecordsCommand {
         super.check();
         exclude(whole, json, keys, separator);
         refuseIf(repartition.isGiven() && !json.isGiven(), "--repartition needs --json");
+        refuseIf(force.isGiven() && !json.isGiven(), "--force needs --json");
         refuseIf(
                 named.isGiven() && operands.size() > 1 && !whole.isGiven(),
                 "add --whole to send the file as one record, as kcat does, or leave out -t for one from each line");
@@ -65,7 +76,7 @@ final class ProduceCommand extends RecordsCommand {
     String details() {
         return """
             With --json: {"key":"k","value":{"base64":"AAE="},"headers":[{"key":"h","value":null}]}
-            A line can also have a timestamp and a partition. Its topic and offset only say where the record was.
+            A line can also have a timestamp and a partition. Its topic, partitions and offset say where the record was.
             """;
     }
 
@@ -75,13 +86,12 @@ final class ProduceCommand extends RecordsCommand {
         // Unlike a channel, this stream also reads named pipes, and refuses a folder at once.
         try (InputStream opened = file == null ? null : new FileInputStream(file)) {
             UnaryOperator<LineRecord> completed = line -> line.with(key.value(), header.values(), tombstones.isGiven());
-            return new LineProducer(
-                            topic(ProducerConfig.configNames(), true),
-                            repartition.isGiven(),
-                            format(),
-                            completed,
-                            shell)
-                    .run(opened == null ? shell.in() : opened, file, whole.isGiven());
+            ChosenTopic topic = topic(ProducerConfig.configNames(), true);
+            try (LineEncoder encoder = LineEncoder.of(topic, registry.value(), schema.value(), shell)) {
+                return new LineProducer(
+                                topic, repartition.isGiven(), force.isGiven(), format(), encoder, completed, shell)
+                        .run(opened == null ? shell.in() : opened, file, whole.isGiven());
+            }
         } catch (IOException e) {
             throw new StartRefusedException(Phrases.printable("cannot read the file " + Reason.of(e)), e);
         }

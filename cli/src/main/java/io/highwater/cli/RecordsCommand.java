@@ -3,6 +3,7 @@ package io.highwater.cli;
 import io.highwater.broker.config.SimilarName;
 import io.highwater.cli.records.ChosenTopic;
 import io.highwater.cli.records.LineFormat;
+import io.highwater.console.schema.RegistrySettings;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.clients.admin.AdminClientConfig;
@@ -66,7 +67,9 @@ abstract class RecordsCommand extends Command {
         Map<String, String> settings = Values.settings(set);
         refuseIf(settings.containsKey("brokers"), name + " has no setting brokers; use --bootstrap-server");
         for (String setting : settings.keySet()) {
-            if (!known.contains(setting) && !AdminClientConfig.configNames().contains(setting)) {
+            if (!known.contains(setting)
+                    && !RegistrySettings.isOfRegistry(setting)
+                    && !AdminClientConfig.configNames().contains(setting)) {
                 throw new WrongUsageException(name + " has no setting " + setting
                         + SimilarName.among(known.stream(), setting)
                                 .map(similar -> "; did you mean " + similar + "?")

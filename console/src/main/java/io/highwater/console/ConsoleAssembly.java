@@ -119,7 +119,8 @@ public final class ConsoleAssembly implements ConsolePlugin {
         }
         try {
             int maxBytes = (int) HeapBound.DECODED.bytes();
-            return new SchemaRegistry(new RegistrySettings(prefix, given), maxBytes, clock);
+            return new SchemaRegistry(
+                    new RegistrySettings(prefix, given), SchemaRegistry.Use.DECODING, maxBytes, clock);
         } catch (KafkaException e) {
             throw new InvalidSettingException(
                     prefix + "url", "the settings of the schema registry cannot be used: " + e.getMessage());

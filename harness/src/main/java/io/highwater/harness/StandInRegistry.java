@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Answers like a schema registry on a port of 127.0.0.1, with 404 for all that it was not told. */
 public final class StandInRegistry implements AutoCloseable {
+    /** It also answers under this path. */
+    public static final String OF_APICURIO = "/apis/ccompat/v7";
+
     private final Map<String, HttpHandler> answers = new ConcurrentHashMap<>();
     private final List<String> requests = new CopyOnWriteArrayList<>();
     private final ExecutorService threads = Executors.newCachedThreadPool(Executors.defaultThreadFactory());
@@ -49,7 +52,10 @@ public final class StandInRegistry implements AutoCloseable {
             try (exchange) {
                 String path = exchange.getRequestURI().getPath();
                 requests.add(path + " " + exchange.getRequestHeaders().getFirst("Authorization"));
-                answers.getOrDefault(path, unknown -> reply(unknown, 404, "{}")).handle(exchange);
+                answers.getOrDefault(
+                                answers.containsKey(path) ? path : path.replace(OF_APICURIO, ""),
+                                unknown -> reply(unknown, 404, "{}"))
+                        .handle(exchange);
             }
         });
         server.start();
@@ -67,7 +73,7 @@ public final class StandInRegistry implements AutoCloseable {
 
     /** Each reference is the name of a subject, whose version 1 is meant. */
     public void register(int id, String subject, String type, String schema, String... references) {
-        String body = answer(type, schema, references);
+        String body = "{\"id\":" + id + "," + answer(type, schema, references).substring(1);
         on("/schemas/ids/" + id, exchange -> reply(exchange, 200, body));
         on("/subjects/" + subject + "/versions/1", exchange -> reply(exchange, 200, body));
         on("/subjects/" + subject + "/versions", exchange -> reply(exchange, 200, "[1]"));

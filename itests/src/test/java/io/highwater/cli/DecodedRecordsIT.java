@@ -1,6 +1,7 @@
 package io.highwater.cli;
 
 import static io.highwater.harness.StandInRegistry.framed;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -93,10 +94,52 @@ class DecodedRecordsIT {
                 lines.replace(JSON, "{\"total\": 2, \"customer\": 9223372036854775807}"));
 
         assertThat(lines).contains("\"decoded\":{\"value\":" + JSON, "\"valueError\":\"the schema registry has no");
-        assertThat(run("produce", "copy", edited.toString(), "--json").err()).contains("\"decoded\" was changed");
+        assertThat(run("produce", "copy", edited.toString(), "--json").err()).contains("needs --schema-registry");
         assertThat(run("produce", "copy", respelled.toString(), "--json").err()).isEmpty();
         assertThat(run("consume", "copy", "--json").out().replace("\"copy\"", "\"orders\""))
                 .isEqualTo(run("consume", "orders", "--json").out());
+    }
+
+    @Test
+    void aLineThatConsumeHasPrintedCanBeCorrectedAndSentAgain(@TempDir Path directory) throws IOException {
+        registry.register(3, "fixed-value", "AVRO", ORDER);
+        write("fixed", framed(3, "02 0000000000000040"), "{\"customer\":2,\"total\":3}".getBytes(UTF_8));
+        CommandRun read = run("consume", "fixed", "--json", "--schema-registry", registry.url());
+        List<String> lines = read.out().lines().toList();
+        assertThat(read.exitCode()).isEqualTo(3);
+
+        assertThat(produce(directory, lines.get(0).replace("\"customer\":1", "\"customer\":5"), "--json"))
+                .isEmpty();
+        assertThat(produce(directory, lines.get(1), "--json"))
+                .contains("line 1: the value cannot be encoded: it is plain text");
+        assertThat(produce(
+                        directory,
+                        lines.get(1).replace("\"valueError\"", "\"value\":{\"customer\":6,\"total\":3},\"valueError\""),
+                        "--json"))
+                .isEmpty();
+        assertThat(produce(directory, "{\"key\":\"k\",\"value\":{\"customer\":7,\"total\":1}}", "--json"))
+                .isEmpty();
+        assertThat(produce(directory, "{\"customer\":8,\"total\":1}\n{\"customer\":\"x\",\"total\":1}"))
+                .contains("line 2: ", "the field customer needs", "1 record was written");
+        assertThat(produce(directory, "{\n\"customer\":9,\n\"total\":1}\n", "--whole"))
+                .isEmpty();
+        assertThat(produce(directory, "paid")).contains("needs JSON");
+
+        CommandRun after = run("consume", "fixed", "--offset", "2", "--schema-registry", registry.url());
+        assertThat(after.out().lines().map(line -> new JsonObject(line).getInteger("customer")))
+                .containsExactly(5, 6, 7, 8, 9);
+        assertThat(after.exitCode()).isZero();
+    }
+
+    /** Returns what it has said. */
+    private static String produce(Path directory, String input, String... options) throws IOException {
+        Path file = Files.writeString(directory.resolve("input"), input);
+        CommandRun run = run(Stream.concat(
+                        Stream.of("produce", "fixed", file.toString(), "--schema-registry", registry.url()),
+                        Stream.of(options))
+                .toArray(String[]::new));
+        assertThat(run.exitCode()).as(run.toString()).isEqualTo(run.err().isEmpty() ? 0 : 1);
+        return run.err();
     }
 
     @Test

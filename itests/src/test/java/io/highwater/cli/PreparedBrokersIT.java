@@ -95,10 +95,7 @@ class PreparedBrokersIT {
                         .isEmpty();
             }
             assertThat(second.consoleSinceStart())
-                    .contains(
-                            "partitions is 7, not 6",
-                            "topic audit (" + file + ":6) was deleted",
-                            "the next start tries again");
+                    .contains("A start changes nothing", "+ topic audit", "+ ACL for", "the next start tries again");
         }
     }
 

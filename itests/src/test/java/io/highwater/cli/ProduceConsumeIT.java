@@ -141,7 +141,7 @@ class ProduceConsumeIT {
         {"value":"a","value":"b"}             | Duplicate
         [1]                                   | no object
         {"value":"a","kye":"b"}               | kye
-        {"value":{"id":1}}                    | must be a string
+        {"value":{"id":1}}                    | needs --schema-registry
         {"value":{"base64":"?"}}              | not Base64
         {"value":"\\ud800"}                   | surrogate
         {"value":"a","headers":{"a":"b"}}     | must be a list
@@ -209,35 +209,60 @@ class ProduceConsumeIT {
     /** The keys are where Java's producer puts them in six partitions, or are shifted from there. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-        TOPIC-from | 6 | 0 |               | true  |
-        TOPIC-from | 6 | 1 |               | true  | partitions are kept, but
-        TOPIC-to   | 6 | 1 |               | true  | partitions are kept, but
-        TOPIC-from | 6 | 1 | --repartition | false |
-        TOPIC-from | 4 | 0 |               | false | partitions are not kept
-        TOPIC-from | 9 | 0 |               | false | partitions are not kept
-        elsewhere  | 6 | 1 |               | false | elsewhere is not known here
-        elsewhere  | 9 | 0 |               | false | elsewhere is not known here
-        elsewhere  | 3 | 0 |               | false | elsewhere is not known here
+        6 | 6 | 1 |               | KEPT
+        6 | 6 | 1 | --repartition | OF_JAVA
+        6 | 4 | 0 | --repartition | OF_JAVA
+        6 | 1 | 1 |               | OF_JAVA
+          | 6 | 0 |               | KEPT
+        6 | 4 | 0 |               | its topic had 6 partitions
+        6 | 9 | 0 |               | its topic had 6 partitions
+          | 6 | 1 |               | does not say how many partitions
         """)
-    void aCopyKeepsItsPartitionOrSaysWhyNot(
-            String source, int partitions, int shift, String option, boolean isKept, String note) {
-        cluster.createTopic(topic + "-from", 6);
+    void aCopyKeepsItsPartitionOrSaysWhyItCannot(
+            Integer ofSource, int partitions, int shift, String option, String outcome) {
         cluster.createTopic(topic + "-to", partitions);
         StringBuilder input = new StringBuilder();
         List<String> expected = new ArrayList<>();
         for (int key = 0; key < 30; key++) {
             int hash = Utils.toPositive(Utils.murmur2(("" + key).getBytes(UTF_8)));
             int partition = (hash % 6 + shift) % 6;
-            input.append("{\"topic\":\"%s\",\"partition\":%d,\"offset\":0,\"key\":\"%d\",\"value\":null}\n"
-                    .formatted(source.replace("TOPIC", topic), partition, key));
-            expected.add((isKept ? partition : hash % partitions) + " " + key);
+            input.append(
+                    "{\"topic\":\"%s-to\",\"partition\":%d,\"partitions\":%s,\"offset\":0,\"key\":\"%d\",\"value\":null}\n"
+                            .formatted(topic, partition, ofSource, key));
+            expected.add((outcome.equals("KEPT") ? partition : hash % partitions) + " " + key);
         }
 
         CommandRun run = run("produce TOPIC-to --json" + (option == null ? "" : " " + option), input.toString());
 
-        assertThat(run.exitCode()).isZero();
-        assertThat(run.err()).matches(note == null ? "" : ".*" + note + ".*\\R" + (isKept ? "" : ".*tombstone.*\\R"));
-        assertThat(places("-to")).containsExactlyInAnyOrderElementsOf(expected);
+        if (outcome.matches("KEPT|OF_JAVA")) {
+            assertThat(run.exitCode()).isZero();
+            assertThat(places("-to")).containsExactlyInAnyOrderElementsOf(expected);
+        } else {
+            assertFails(run, "line 1: ", outcome, "--repartition", "0 records were written");
+        }
+    }
+
+    @Test
+    void aLineHasTheNumberOfAllPartitions() {
+        cluster.createTopic(topic + "-wide", 3);
+        assertThat(run("produce TOPIC-wide --partition 1", "v\n").exitCode()).isZero();
+
+        assertThat(consume("-wide --json --partition 1")).contains("\"partitions\":3");
+    }
+
+    @Test
+    void oldRecordsGetANewTopicThatKeepsThemOrNeedAFlag() {
+        String line = "{\"value\":\"v\",\"timestamp\":7}\n";
+        try (var creating = HighwaterTestCluster.builder().topic("kept", 1).start()) {
+            servers = creating.bootstrapServers();
+
+            assertThat(run("produce new --json", line + line))
+                    .matches(run -> run.exitCode() == 0 && run.err().contains("gets retention.ms=-1"));
+            assertFails(run("produce kept --json", line), "would delete it at once", "--force");
+            assertThat(run("produce kept --json --force", line).exitCode()).isZero();
+            assertThat(CommandRun.of("export", "--bootstrap-server", servers).out())
+                    .containsOnlyOnce("      retention.ms: -1");
+        }
     }
 
     @ParameterizedTest
@@ -746,8 +771,8 @@ class ProduceConsumeIT {
     @Tag("portable")
     @CsvSource(delimiter = '|', textBlock = """
         retention.ms=604800000               | 1799039871                  | 1 | append 000
-        retention.ms=604800000               | 1799039871,"offset":0       | 0 | older than the retention
-        retention.ms=604800000               | 1600000000000               | 0 | older than the retention
+        retention.ms=604800000               | 1799039871,"offset":0       | 1 | older than the retention
+        retention.ms=604800000               | 1600000000000               | 1 | or add --force
         retention.ms=604800000               | NOW                         | 0 |
         retention.ms=-1                      | 1799039871                  | 0 | append 000
         retention.ms=-1                      | 1799039871,"offset":0       | 0 |

@@ -13,6 +13,7 @@ import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
@@ -64,17 +65,37 @@ class PreparedClusterTest {
                         .start())
                 .hasMessageStartingWith(file + ":3: topic b cannot be created");
 
-        Files.writeString(file, "topics:\n a: {partitions: 2}\n b: {replication.factor: 2}");
-        assertThatThrownBy(() -> HighwaterTestCluster.builder()
-                        .directory(folder)
-                        .apply(file)
-                        .start())
-                .hasMessageContaining("only one broker");
-
         Files.writeString(file, "topics:\n a: {partitions: 2}");
         try (var cluster =
                 HighwaterTestCluster.builder().directory(folder).apply(file).start()) {
             assertThat(cluster.partitionCount("a")).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void aFileOfProductionIsCappedAndWhatNeedsProductionIsSkipped(@TempDir Path folder) throws Exception {
+        Files.writeString(folder.resolve("secret"), "s");
+        Files.writeString(folder.resolve("f.yaml"), """
+                cluster: {id: production, whole: true}
+                defaults: {min.insync.replicas: 2, log.retention.ms: -1}
+                topics: {a: {replication.factor: 3, settings: {remote.storage.enable: true, segment.ms: 9000}}}
+                groups: {g: {settings: {share.auto.offset.reset: earliest}}}
+                users: {known: {password: {file: secret}}, other: {password: {variable: NOT_SET}}, exported: {}}
+                acls: [{principal: "User:known", topic: a, allow: read}]
+                """);
+
+        try (var cluster = HighwaterTestCluster.builder().apply(folder).start()) {
+            Admin admin = cluster.client(Admin.class, servers -> Admin.create(Map.of("bootstrap.servers", servers)));
+            cluster.reset();
+
+            assertThat(ClusterInspection.ownSettings(cluster.brokers(), "a")).isEqualTo(Map.of("segment.ms", "9000"));
+            assertThat(admin.describeUserScramCredentials().users().get()).containsExactly("known");
+            var topic = new ConfigResource(ConfigResource.Type.TOPIC, "a");
+            var group = new ConfigResource(ConfigResource.Type.GROUP, "g");
+            var settings = admin.describeConfigs(List.of(topic, group)).all().get();
+            assertThat(settings.get(topic).get("retention.ms").value()).isEqualTo("-1");
+            assertThat(settings.get(group).get("share.auto.offset.reset").value())
+                    .isEqualTo("earliest");
         }
     }
 

@@ -7,7 +7,6 @@ import io.highwater.benchmark.load.MeasuredLoad;
 import io.highwater.benchmark.measure.Turn;
 import io.highwater.benchmark.nodes.MeasuredCluster;
 import io.highwater.benchmark.nodes.MeasuredTopic;
-import io.highwater.benchmark.nodes.Workspace;
 import io.highwater.harness.StandInRegistry;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,17 +33,7 @@ public final class DecodeLoad implements MeasuredLoad {
         StandInRegistry registry = new StandInRegistry();
         registry.on("/schemas/ids/1", exchange -> StandInRegistry.reply(exchange, 200, format.answerOfRegistry()));
         cluster.clients().alsoClose(registry::close);
-        plain = String.join(
-                " ",
-                quoted(Workspace.javaTool("java")),
-                "-cp",
-                quoted(System.getProperty("java.class.path")),
-                "-Dbenchmark.logs=" + quoted(cluster.scratch()),
-                PlainDecoder.class.getName(),
-                cluster.node(1).address(),
-                topic.name(),
-                format.name(),
-                Integer.toString(records));
+        plain = TimedScripts.java(cluster, PlainDecoder.class, topic.name(), format.name(), Integer.toString(records));
         consume = scripts.highwater("consume " + topic.name() + " --schema-registry " + registry.url());
     }
 

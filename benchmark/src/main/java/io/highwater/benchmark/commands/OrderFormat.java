@@ -16,6 +16,7 @@ import org.apache.avro.generic.GenericDatumReader;
 import org.apache.avro.generic.GenericDatumWriter;
 import org.apache.avro.io.DecoderFactory;
 import org.apache.avro.io.EncoderFactory;
+import org.apache.avro.io.JsonDecoder;
 import org.apache.kafka.shaded.com.google.protobuf.DescriptorProtos.DescriptorProto;
 import org.apache.kafka.shaded.com.google.protobuf.DescriptorProtos.FieldDescriptorProto;
 import org.apache.kafka.shaded.com.google.protobuf.DescriptorProtos.FileDescriptorProto;
@@ -28,7 +29,7 @@ public enum OrderFormat {
     AVRO("Avro", new byte[] {0, 0, 0, 0, 1}) {
         @Override
         String answerOfRegistry() {
-            return "{\"schema\":\"" + Avro.ORDER.toString().replace("\"", "\\\"") + "\"}";
+            return "{\"id\":1,\"schema\":\"" + Avro.ORDER.toString().replace("\"", "\\\"") + "\"}";
         }
 
         @Override
@@ -36,6 +37,13 @@ public enum OrderFormat {
             GenericData.Record order = new GenericData.Record(Avro.ORDER);
             fields.forEach(order::put);
             Avro.WRITER.write(order, EncoderFactory.get().directBinaryEncoder(out, null));
+        }
+
+        @Override
+        void parse(String text, ByteArrayOutputStream out) throws IOException {
+            Avro.WRITER.write(
+                    Avro.READER.read(null, Avro.JSON.configure(text)),
+                    EncoderFactory.get().directBinaryEncoder(out, null));
         }
 
         @Override
@@ -49,7 +57,7 @@ public enum OrderFormat {
         @Override
         String answerOfRegistry() {
             byte[] file = Protobuf.ORDER.getFile().toProto().toByteArray();
-            return "{\"schemaType\":\"PROTOBUF\",\"schema\":\""
+            return "{\"id\":1,\"schemaType\":\"PROTOBUF\",\"schema\":\""
                     + Base64.getEncoder().encodeToString(file) + "\"}";
         }
 
@@ -57,6 +65,13 @@ public enum OrderFormat {
         void write(Map<String, Object> fields, ByteArrayOutputStream out) throws IOException {
             DynamicMessage.Builder order = DynamicMessage.newBuilder(Protobuf.ORDER);
             fields.forEach((name, value) -> order.setField(Protobuf.ORDER.findFieldByName(name), value));
+            order.build().writeTo(out);
+        }
+
+        @Override
+        void parse(String text, ByteArrayOutputStream out) throws IOException {
+            DynamicMessage.Builder order = DynamicMessage.newBuilder(Protobuf.ORDER);
+            TextFormat.merge(text, order);
             order.build().writeTo(out);
         }
 
@@ -102,7 +117,17 @@ public enum OrderFormat {
         return read(value, frame.length, value.length - frame.length);
     }
 
+    /** The reverse of {@link #decode}. */
+    byte[] encode(String text) throws IOException {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        out.writeBytes(frame);
+        parse(text, out);
+        return out.toByteArray();
+    }
+
     abstract String answerOfRegistry();
+
+    abstract void parse(String text, ByteArrayOutputStream out) throws IOException;
 
     abstract void write(Map<String, Object> fields, ByteArrayOutputStream out) throws IOException;
 
@@ -112,6 +137,16 @@ public enum OrderFormat {
         static final Schema ORDER = schema();
         static final GenericDatumWriter<Object> WRITER = new GenericDatumWriter<>(ORDER);
         static final GenericDatumReader<Object> READER = new GenericDatumReader<>(ORDER);
+
+        static final JsonDecoder JSON = decoder();
+
+        private static JsonDecoder decoder() {
+            try {
+                return DecoderFactory.get().jsonDecoder(ORDER, "");
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
 
         private static Schema schema() {
             SchemaBuilder.FieldAssembler<Schema> fields =

@@ -2,7 +2,10 @@ package io.highwater.benchmark.commands;
 
 import io.highwater.benchmark.measure.ProcFiles;
 import io.highwater.benchmark.measure.Turn;
+import io.highwater.benchmark.nodes.MeasuredCluster;
 import io.highwater.benchmark.nodes.MeasuredNode;
+import io.highwater.benchmark.nodes.Workspace;
+import java.io.IOException;
 import java.util.List;
 
 /** Times lines of the shell, from the start of their processes to their end. In a line, $0 is the launcher. */
@@ -25,6 +28,19 @@ final class TimedScripts {
     /** A command of the launcher, with the node's address. */
     String highwater(String words) {
         return "\"$0\" " + words + " --bootstrap-server " + node.address();
+    }
+
+    /** A program of the benchmark, whose first argument is the node's address. */
+    static String java(MeasuredCluster cluster, Class<?> program, String... arguments) throws IOException {
+        return String.join(
+                " ",
+                quoted(Workspace.javaTool("java")),
+                "-cp",
+                quoted(System.getProperty("java.class.path")),
+                "-Dbenchmark.logs=" + quoted(cluster.scratch()),
+                program.getName(),
+                cluster.node(1).address(),
+                String.join(" ", arguments));
     }
 
     static Turn compare(Turn turn, String otherName, Cost other, String ourName, Cost ours) {

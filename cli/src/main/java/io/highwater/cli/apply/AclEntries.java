@@ -85,8 +85,6 @@ final class AclEntries {
                 AclBinding binding =
                         new AclBinding(resource, new AccessControlEntry(principal, host, operation, permission));
                 acls.putIfAbsent(binding, new Acl(binding, entry.line()));
-                Optional.ofNullable(DeadRules.of(binding))
-                        .ifPresent(why -> mistakes.add(entry.line(), "this ACL can match nothing: " + why));
             }
         }
     }

@@ -22,6 +22,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -57,6 +58,8 @@ public final class Apply {
 
     /** Those that this run sets. */
     private final Map<Item.User, String> passwords = new LinkedHashMap<>();
+
+    private boolean keepsPassword;
 
     private Apply(
             ClusterFile file,
@@ -152,6 +155,12 @@ public final class Apply {
             all.partitions.forEach(more -> mistakes.add(
                     more.topic().line(), DifferencesText.ofPartitions(more) + ", needs --allow-moving-keys"));
         }
+        lockout.openings()
+                .forEach(acl -> mistakes.add(
+                        acl.line(),
+                        "without the ACL " + DifferencesText.of(acl.binding())
+                                + ", allow.everyone.if.no.acl.found opens its resource to everyone;"
+                                + " give that another ACL, such as a deny"));
         for (Lockout.Risk risk : lockout.risks()) {
             if (!options.mayLockOut().contains(risk.principal())) {
                 mistakes.add(
@@ -169,14 +178,23 @@ public final class Apply {
             if (!lockout.mayBeNodesLogin(user) || options.mayLockOut().contains(user.principal())) {
                 users.add(user);
             } else {
-                err.println(Phrases.printable(user.line() + ": the password of " + user.name()
+                keepsPassword = true;
+                out.println(Phrases.printable(user.line() + ": the password of " + user.name()
                         + " stays as it is, because the nodes may log in with it; --allow-locking-out "
                         + user.principal() + " sets it."));
             }
         }
         for (Item.User user : users) {
             try {
-                passwords.put(user, Objects.requireNonNull(user.password()).read());
+                String password = Objects.requireNonNull(user.password()).read();
+                passwords.put(user, password);
+                if (Lockout.changesOwnPassword(connection.config(), user, password)
+                        && !options.mayLockOut().contains(user.principal())) {
+                    mistakes.add(
+                            user.line(),
+                            user.name() + " runs this command, and would get another password;"
+                                    + " if that is meant, add --allow-locking-out " + user.principal());
+                }
             } catch (IOException e) {
                 mistakes.add(user.line(), "the password of " + user.name() + " is missing: " + e.getMessage());
             }
@@ -245,10 +263,16 @@ public final class Apply {
     private void changeAccess(Differences all, ChangeRequests requests) throws IOException, InterruptedException {
         AccessDifferences access = all.access;
         Map<String, Integer> iterations = Objects.requireNonNullElse(all.cluster.users(), Map.of());
+        List<Item> handled = new ArrayList<>(options.prunes() ? all.surplus() : List.of());
+        handled.addAll(access.acls);
+        handled.addAll(access.users);
+        if (!handled.isEmpty()
+                && all.cluster.brokers() != null
+                && all.cluster.brokers().areHighwater()
+                && reader.questions.may(AclOperation.ALTER_CONFIGS)) {
+            remember(handled, requests);
+        }
         if (options.prunes()) {
-            if (all.cluster.brokers() != null && all.cluster.brokers().areHighwater()) {
-                require(requests.alter(PreparedItems.adding(all.surplus())));
-            }
             require(requests.alter(all.surplusSettings));
             require(requests.alterQuotas(access.surplusQuotas, true));
             require(requests.alterUsers(access.surplusUsers, null, iterations));
@@ -257,6 +281,17 @@ public final class Apply {
         require(requests.alterUsers(List.copyOf(passwords.keySet()), passwords, iterations));
         require(requests.createAcls(access.acls));
         require(requests.deleteAcls(options.prunes() ? access.surplusAcls : List.of()));
+    }
+
+    /** So that no start brings them back from an older file, whatever has removed them. */
+    private void remember(List<Item> items, ChangeRequests requests) throws IOException, InterruptedException {
+        List<Refusal> refusals = requests.alter(PreparedItems.adding(items));
+        if (!refusals.isEmpty() && refusals.getFirst().error().is(Errors.INVALID_REQUEST)) {
+            err.println(
+                    "A broker before 0.11 cannot note these changes, so give all nodes the new files before they restart.");
+        } else {
+            require(refusals);
+        }
     }
 
     private void report(Differences all, int made, Differences left) {
@@ -268,7 +303,7 @@ public final class Apply {
             out.println(
                     made > 0 || !all.underWay.isEmpty()
                             ? "Made " + DifferencesText.count(made, "change") + "."
-                            : "No differences.");
+                            : keepsPassword ? "No other differences." : "No differences.");
         }
         if (!left.surplus().isEmpty()) {
             out.println("The cluster still has what is marked with -. Add it to the files, or remove it with --prune.");
@@ -298,7 +333,10 @@ public final class Apply {
         }
         return new Differences(
                 file,
-                reader.read(file.topics().stream().map(Item.Topic::name).toList(), groups),
+                reader.read(
+                        file.topics().stream().map(Item.Topic::name).toList(),
+                        groups,
+                        !file.defaults().byName().isEmpty()),
                 options.prunes(),
                 mistakes);
     }

@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -233,9 +234,17 @@ public final class ChangeRequests {
             throws IOException, InterruptedException {
         List<Refusal> refusals = new ArrayList<>();
         for (ScramMechanism mechanism : ScramMechanism.values()) {
+            Set<Item> refused = refusals.stream()
+                    .<Item>flatMap(each -> each.items().stream())
+                    .collect(Collectors.toSet());
             refusals.addAll(send(
                     mechanism.mechanismName(),
-                    Batches.of(refusals.isEmpty() ? users : List.of(), MAX_USERS, user -> 1),
+                    Batches.of(
+                            users.stream()
+                                    .filter(user -> !refused.contains(user))
+                                    .toList(),
+                            MAX_USERS,
+                            user -> 1),
                     List::of,
                     "Alter",
                     some -> {

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.jspecify.annotations.Nullable;
@@ -68,7 +69,13 @@ final class ClusterFileParser {
         }
     }
 
-    ClusterFile result(String name) {
+    ClusterFile result(String name, boolean checksRules) {
+        for (Item item : checksRules
+                ? Stream.<Item>concat(acls.all().stream(), quotas.all().stream())
+                        .toList()
+                : List.<Item>of()) {
+            Optional.ofNullable(DeadRules.mistakeIn(item)).ifPresent(mistake -> mistakes.add(item.line(), mistake));
+        }
         Map<String, Line> principals = new LinkedHashMap<>(acls.granted);
         acls.revoked.forEach(principals::putIfAbsent);
         quotas.entities.forEach((entity, line) -> Optional.ofNullable(

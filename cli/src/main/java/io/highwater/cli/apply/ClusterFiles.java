@@ -68,7 +68,16 @@ public final class ClusterFiles {
 
     /** Of all that were added. */
     public ClusterFile result() {
-        return parser.result(names.size() > 3 ? names.size() + " files" : Phrases.list(names));
+        return result(true);
+    }
+
+    /** With its {@link DeadRules}: a node must start with the file that has prepared its cluster. */
+    public ClusterFile resultForStart() {
+        return result(false);
+    }
+
+    private ClusterFile result(boolean checksRules) {
+        return parser.result(names.size() > 3 ? names.size() + " files" : Phrases.list(names), checksRules);
     }
 
     private ClusterFiles add(String text, String name, Path folder) {

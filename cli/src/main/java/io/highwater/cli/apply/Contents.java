@@ -1,6 +1,7 @@
 package io.highwater.cli.apply;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -56,8 +57,13 @@ public record Contents(
      * @param inForce the settings of one broker, without those that it hides
      * @param hidden the names of those
      * @param dynamic the settings of {@link #ALL_BROKERS}
+     * @param ofEach the settings in force on each broker, if they were asked for
      */
-    public record Brokers(Map<String, String> inForce, Set<String> hidden, Map<String, String> dynamic) {
+    public record Brokers(
+            Map<String, String> inForce,
+            Set<String> hidden,
+            Map<String, String> dynamic,
+            List<Map<String, String>> ofEach) {
         boolean areHighwater() {
             return inForce.keySet().stream().anyMatch(name -> name.startsWith("highwater."));
         }

@@ -5,6 +5,7 @@ import io.highwater.cli.backup.restore.SuspendedSettings;
 import io.highwater.cli.balance.FactorChanges;
 import io.highwater.cli.client.BrokerConnections;
 import io.highwater.cli.client.ClusterConnection;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.IntSummaryStatistics;
@@ -33,11 +34,13 @@ final class ContentsReader implements AutoCloseable {
     final FactorChanges factors;
 
     private final BrokerConnections connections;
+    private final List<Node> nodes;
 
     private record Values(Map<String, String> own, Map<String, String> inForce) {}
 
     ContentsReader(ClusterConnection connection, List<Node> brokers) {
         connections = connection.brokers("highwater-apply");
+        nodes = brokers;
         try {
             questions = new BrokerQuestions(CurrentBroker.among(brokers, connections));
         } catch (RuntimeException e) {
@@ -47,8 +50,12 @@ final class ContentsReader implements AutoCloseable {
         factors = new FactorChanges(connection, questions.broker().node().id());
     }
 
-    /** @param groups whose settings are wanted */
-    Contents read(Collection<String> names, Collection<String> groups) throws InterruptedException {
+    /**
+     * @param groups whose settings are wanted
+     * @param asksAllBrokers for their settings, which fails if one does not answer
+     */
+    Contents read(Collection<String> names, Collection<String> groups, boolean asksAllBrokers)
+            throws InterruptedException {
         // A move can end or begin while the partitions are read.
         Map<String, Integer> requested = factors.requested();
         Map<TopicPartition, OngoingPartitionReassignment> moves = questions.reassignments();
@@ -58,7 +65,7 @@ final class ContentsReader implements AutoCloseable {
         Map<ConfigResource, String> denied = new HashMap<>();
         Map<String, Values> settings = settings(ConfigResource.Type.TOPIC, names, denied);
         // It asks for its rights first, because why reports each refusal.
-        Contents.Brokers brokers = questions.may(AclOperation.DESCRIBE_CONFIGS) ? brokers() : null;
+        Contents.Brokers brokers = questions.may(AclOperation.DESCRIBE_CONFIGS) ? brokers(asksAllBrokers) : null;
         boolean mayDescribe = questions.may(AclOperation.DESCRIBE);
         Map<String, BackupCatalog.Topic> restored = restoredTopics(brokers == null ? Map.of() : brokers.dynamic());
         SortedMap<String, Contents.Topic> topics = new TreeMap<>();
@@ -153,7 +160,7 @@ final class ContentsReader implements AutoCloseable {
         return settings;
     }
 
-    private Contents.@Nullable Brokers brokers() {
+    private Contents.@Nullable Brokers brokers(boolean asksAll) {
         Map<String, DescribeConfigsResult> results = new HashMap<>();
         String id = questions.broker().node().idString();
         questions.settings(ConfigResource.Type.BROKER, List.of(id, ""), result -> {
@@ -161,6 +168,16 @@ final class ContentsReader implements AutoCloseable {
                 results.put(result.resourceName(), result);
             }
         });
+        List<Map<String, String>> others = new ArrayList<>();
+        for (Node node : asksAll ? nodes : List.<Node>of()) {
+            new BrokerQuestions(new CurrentBroker(connections, node))
+                    .settings(ConfigResource.Type.BROKER, List.of(node.idString()), result -> {
+                        if (BrokerQuestions.isAllowed(
+                                "the settings of broker " + node.id(), result.errorCode(), result.errorMessage())) {
+                            others.add(values(result, false));
+                        }
+                    });
+        }
         DescribeConfigsResult own = results.get(id);
         DescribeConfigsResult dynamic = results.get("");
         return own == null || dynamic == null
@@ -171,7 +188,8 @@ final class ContentsReader implements AutoCloseable {
                                 .filter(each -> each.isSensitive())
                                 .map(each -> each.name())
                                 .collect(Collectors.toSet()),
-                        values(dynamic, false));
+                        values(dynamic, false),
+                        others);
     }
 
     /** By id, while a restore of the whole cluster is not finished. */

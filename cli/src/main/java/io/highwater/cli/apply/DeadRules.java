@@ -33,7 +33,7 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.jspecify.annotations.Nullable;
 
 /** Finds ACLs and quotas that look like protection, but that no request can match. Each reason is a clause. Pure. */
-final class DeadRules {
+public final class DeadRules {
     /** Those that brokers ask for. {@code all} goes with each resource. */
     private static final Map<ResourceType, Set<AclOperation>> OPERATIONS = Map.of(
             ResourceType.TOPIC,
@@ -50,6 +50,16 @@ final class DeadRules {
     private static final Set<AclOperation> DESCRIBING = EnumSet.of(READ, WRITE, DELETE, ALTER);
 
     private DeadRules() {}
+
+    /** The mistake in an item of a file; null if it can match. */
+    public static @Nullable String mistakeIn(Item item) {
+        String why = item instanceof Item.Acl acl
+                ? of(acl.binding())
+                : item instanceof Item.Quota quota ? of(quota.entity()) : null;
+        return why == null
+                ? null
+                : "this " + (item instanceof Item.Acl ? "ACL" : "quota") + " can match nothing: " + why;
+    }
 
     /** Null if it can match. */
     static @Nullable String of(AclBinding acl) {

@@ -42,7 +42,7 @@ public final class Export {
                 addTopicsOnDisks(connection, brokers, names);
             }
             groups = reader.questions.groupsWithSettings();
-            contents = reader.read(names, Objects.requireNonNullElse(groups, List.of()));
+            contents = reader.read(names, Objects.requireNonNullElse(groups, List.of()), false);
         }
         var acls = contents.acls();
         var quotas = contents.quotas();
@@ -64,7 +64,11 @@ public final class Export {
         contents.groups().values().removeIf(Map::isEmpty);
         Map<String, Integer> users = new HashMap<>(Objects.requireNonNullElse(contents.users(), Map.of()));
         leaveOut(users.keySet(), DeadRules::ofUser, printable);
-        leaveOut(acls, DeadRules::of, printable);
+        if (leaveOut(acls, DeadRules::of, printable)
+                && Boolean.parseBoolean(settings.inForce().get("allow.everyone.if.no.acl.found"))) {
+            notes.accept(
+                    "if that is a resource's only ACL, allow.everyone.if.no.acl.found opens the resource without it");
+        }
         leaveOut(quotas.keySet(), DeadRules::of, printable);
         note(
                 contents,
@@ -95,14 +99,15 @@ public final class Export {
         return file;
     }
 
-    /** A file cannot have these, and the cluster does nothing by them. */
-    private static <T> void leaveOut(Set<T> items, Function<T, @Nullable String> whyDead, Consumer<String> notes) {
+    /** A file cannot have these, and the cluster does nothing by them. Returns whether there were any. */
+    private static <T> boolean leaveOut(Set<T> items, Function<T, @Nullable String> whyDead, Consumer<String> notes) {
         List<T> dead =
                 items.stream().filter(item -> whyDead.apply(item) != null).toList();
         dead.forEach(item -> notes.accept(
                 "the file leaves out " + (item instanceof AclBinding acl ? "the ACL " + DifferencesText.of(acl) : item)
                         + ", which can match nothing: " + whyDead.apply(item)));
         dead.forEach(items::remove);
+        return !dead.isEmpty();
     }
 
     /** The dynamic ones, and always those that decide what a topic takes and keeps, because another cluster has others. */

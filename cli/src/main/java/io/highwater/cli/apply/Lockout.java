@@ -13,12 +13,16 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.config.SaslConfigs;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.security.JaasContext;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
@@ -33,11 +37,16 @@ final class Lockout {
     private final @Nullable String own;
     private final boolean allowsEveryone;
     private final boolean nodesUseScram;
+    private final boolean nodesAreAnonymous;
 
     /** Null if the cluster hides them, or has no authorizer. */
     private final @Nullable Set<String> superUsers;
 
+    private final Set<AclBinding> remaining;
+
+    /** The ACLs on the cluster itself. */
     private final Set<AclBinding> before;
+
     private final Set<AclBinding> after;
     private final Set<String> granted = new HashSet<>();
     private final AccessDifferences changes;
@@ -57,6 +66,12 @@ final class Lockout {
                 settings.getOrDefault("allow.everyone.if.no.acl.found", "").strip());
         nodesUseScram = Stream.of("sasl.mechanism.inter.broker.protocol", "sasl.mechanism.controller.protocol")
                 .anyMatch(name -> settings.getOrDefault(name, "").startsWith("SCRAM"));
+        String listener = settings.getOrDefault(
+                "inter.broker.listener.name", settings.getOrDefault("security.inter.broker.protocol", ""));
+        nodesAreAnonymous = listener.equals("PLAINTEXT")
+                || List.of(settings.getOrDefault("listener.security.protocol.map", "")
+                                .split("\\s*,\\s*", -1))
+                        .contains(listener + ":PLAINTEXT");
         superUsers = brokers == null || brokers.hidden().contains("super.users") || !all.cluster.hasAuthorizer()
                 ? null
                 : Stream.of(settings.getOrDefault("super.users", "").split(";", -1))
@@ -64,15 +79,12 @@ final class Lockout {
                         .filter(name -> !name.isEmpty())
                         .collect(Collectors.toSet());
         Set<AclBinding> present = Objects.requireNonNullElse(all.cluster.acls(), Set.of());
-        Stream.concat(present.stream(), changes.acls.stream().map(Item.Acl::binding))
-                .forEach(acl -> granted.add(acl.entry().principal()));
+        remaining = new HashSet<>(present);
+        changes.acls.forEach(acl -> remaining.add(acl.binding()));
+        removedAcls().forEach(acl -> remaining.remove(acl.binding()));
+        remaining.forEach(acl -> granted.add(acl.entry().principal()));
         before = present.stream().filter(Lockout::isOnCluster).collect(Collectors.toSet());
-        after = new HashSet<>(before);
-        changes.acls.stream()
-                .map(Item.Acl::binding)
-                .filter(Lockout::isOnCluster)
-                .forEach(after::add);
-        removedAcls().forEach(acl -> after.remove(acl.binding()));
+        after = remaining.stream().filter(Lockout::isOnCluster).collect(Collectors.toSet());
     }
 
     /** The principal that a client with these settings gets by default; null for a certificate, a token or Kerberos. */
@@ -82,13 +94,46 @@ final class Lockout {
         if (protocol == SecurityProtocol.PLAINTEXT || protocol == SecurityProtocol.SSL) {
             return protocol == SecurityProtocol.PLAINTEXT ? KafkaPrincipal.ANONYMOUS.toString() : null;
         }
-        Map<String, ?> options = JaasContext.loadClientContext(config.values())
-                .configurationEntries()
-                .getFirst()
-                .getOptions();
+        Map<String, ?> options = loginOf(config);
         return options.get("username") instanceof String name && !options.containsKey("tokenauth")
                 ? Ownership.USER + name
                 : null;
+    }
+
+    /** Whether a client with these settings logs in as this user by SCRAM, with another password. */
+    static boolean changesOwnPassword(AdminClientConfig config, Item.User user, String password) {
+        return user.principal().equals(ownPrincipal(config))
+                && config.getString(AdminClientConfig.SECURITY_PROTOCOL_CONFIG).startsWith("SASL")
+                && config.getString(SaslConfigs.SASL_MECHANISM).startsWith("SCRAM")
+                && !password.equals(loginOf(config).get("password"));
+    }
+
+    private static Map<String, ?> loginOf(AdminClientConfig config) {
+        return JaasContext.loadClientContext(config.values())
+                .configurationEntries()
+                .getFirst()
+                .getOptions();
+    }
+
+    /** The removed ACLs that are the last of their resources, if those are then open to everyone. */
+    List<Item.Acl> openings() {
+        Set<ResourcePattern> guarded =
+                remaining.stream().map(AclBinding::pattern).collect(Collectors.toSet());
+        Set<ResourcePattern> seen = new HashSet<>();
+        return removedAcls().stream()
+                .filter(acl -> allowsEveryone
+                        && seen.add(acl.binding().pattern())
+                        && !isCovered(acl.binding().pattern(), guarded))
+                .toList();
+    }
+
+    private static boolean isCovered(ResourcePattern pattern, Set<ResourcePattern> others) {
+        ResourceType type = pattern.resourceType();
+        return others.contains(pattern)
+                || others.contains(new ResourcePattern(type, ResourcePattern.WILDCARD_RESOURCE, PatternType.LITERAL))
+                || IntStream.rangeClosed(1, pattern.name().length())
+                        .anyMatch(end -> others.contains(
+                                new ResourcePattern(type, pattern.name().substring(0, end), PatternType.PREFIXED)));
     }
 
     /** At most one for each principal. */
@@ -133,6 +178,10 @@ final class Lockout {
                 before.stream().map(acl -> acl.entry().principal()).collect(Collectors.toSet());
         Optional.ofNullable(own).ifPresent(principals::add);
         principals.removeIf(this::isSuperUser);
+        String anonymous = KafkaPrincipal.ANONYMOUS.toString();
+        if (nodesAreAnonymous && superUsers != null && !isSuperUser(anonymous) && loses(anonymous, CLUSTER_ACTION)) {
+            add.accept(new Risk(anonymous, line, "loses cluster-action, which the nodes need"));
+        }
         for (String principal : principals) {
             if (loses(principal, ALTER) && (own == null || principal.equals(own))) {
                 add.accept(new Risk(

@@ -15,7 +15,7 @@ public record Password(@Nullable String variable, @Nullable Path file) {
 
     /** Fails with a clause that has no part of it. */
     public String read() throws IOException {
-        String source = file == null ? "the variable " + variable : "the file " + file;
+        String source = file == null ? "the variable " + shown(variable) : "the file " + file;
         String text = file == null ? System.getenv(Objects.requireNonNull(variable)) : contentOf(file);
         if (text == null || text.isEmpty()) {
             throw new IOException(source + (text == null ? " is not set" : " is empty"));
@@ -24,6 +24,11 @@ public record Password(@Nullable String variable, @Nullable Path file) {
             throw new IOException(source + " must be one line of UTF-8, with at most " + MAX_BYTES / 4 + " characters");
         }
         return text;
+    }
+
+    /** A template may have put the password itself there. */
+    private static String shown(@Nullable String name) {
+        return name != null && name.matches("[A-Z_][A-Z0-9_]*") ? name : "of that line";
     }
 
     /** Without what an editor adds. */

@@ -9,8 +9,8 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * What no start may create: all that a cluster was prepared with, and all that {@code apply} has removed. These are hashes in
- * hidden settings of all brokers. A setting is named after its own value and never changes, so nodes that write at the same
+ * What no start may create: all that a cluster was prepared with, and the access that {@code apply} has given or removed. These are
+ * hashes in hidden settings of all brokers. A setting is named after its own value and never changes, so nodes that write at the same
  * time cannot overwrite each other. Nothing is forgotten: a node may still have an older file.
  */
 public final class PreparedItems {

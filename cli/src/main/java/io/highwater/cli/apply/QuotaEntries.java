@@ -7,7 +7,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -52,8 +51,7 @@ final class QuotaEntries {
     void read(Field entry) {
         Map<String, Field> fields = yaml.mapping(entry.named("a quota"), KEYS);
         ClientQuotaEntity entity = entity(fields, entry);
-        Optional.ofNullable(DeadRules.of(entity))
-                .ifPresent(why -> mistakes.add(entry.line(), "this quota can match nothing: " + why));
+
         entities.putIfAbsent(entity, entry.line());
         quotas.add(
                 entity,

@@ -46,6 +46,14 @@ record RecordLoss(Map<String, String> before, Map<String, String> after) {
                 (after.containsKey(name) ? limit(after, name) : Long.MAX_VALUE) > limit(before, name)
                         ? "leaves records unflushed for longer"
                         : null;
+            case "highwater.transaction.flush.enable" ->
+                Boolean.FALSE.equals(value(after, name)) ? "lets a power loss tear transactions" : null;
+            case "highwater.election.max.wait.ms" ->
+                value(after, name) instanceof Number to
+                                && value(before, name) instanceof Number from
+                                && to.longValue() < from.longValue()
+                        ? "lets a replica lead sooner that may lack acknowledged records"
+                        : null;
             case "errors.deadletterqueue.group.enable" -> mayTurn(name, false) ? "takes no more dead letters" : null;
             case "errors.deadletterqueue.topic.name" ->
                 !before.getOrDefault(name, "").isBlank()

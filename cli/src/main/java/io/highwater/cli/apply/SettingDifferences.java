@@ -5,9 +5,11 @@ import static org.apache.kafka.common.config.TopicConfig.MIN_IN_SYNC_REPLICAS_CO
 import io.highwater.cli.apply.Item.Change;
 import io.highwater.text.Phrases;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -45,7 +47,11 @@ final class SettingDifferences {
         }
         file.groups().forEach((name, wanted) -> compareGroup(name, wanted, changes));
         if (whole != null) {
-            cluster.groups().keySet().stream()
+            Stream.concat(
+                            cluster.groups().keySet().stream(),
+                            cluster.denied().keySet().stream()
+                                    .filter(each -> each.type() == ConfigResource.Type.GROUP)
+                                    .map(ConfigResource::name))
                     .filter(name -> !file.groups().containsKey(name))
                     .forEach(name -> compareGroup(name, new Settings(new TreeMap<>(), whole), surplus));
         }
@@ -59,17 +65,21 @@ final class SettingDifferences {
         return names;
     }
 
-    /** A value that the brokers have from their own files is no difference. */
+    /** A value that all brokers have from their own files is no difference. */
     private void compareDefaults(Settings wanted, Contents.Brokers brokers, @Nullable Line whole, boolean prunes) {
         Map<String, String> before = SettingValues.defaults(brokers.inForce());
         inherited.putAll(before);
         wanted.byName().forEach((name, value) -> {
             String ofTopics = SettingValues.inheritedFrom(name);
-            String now = brokers.dynamic()
-                    .getOrDefault(name, ofTopics == null ? brokers.inForce().get(name) : before.get(ofTopics));
-            if (!SettingValues.areEqual(name, now, value.text())) {
-                changes.add(ofDefault(name, brokers.dynamic().get(name), value.text(), before, value.line()));
-            }
+            Stream.concat(Stream.of(brokers.inForce()), brokers.ofEach().stream())
+                    .map(inForce -> ofTopics == null ? inForce : SettingValues.defaults(inForce))
+                    .filter(now -> !SettingValues.areEqual(
+                            name,
+                            brokers.dynamic().getOrDefault(name, now.get(ofTopics == null ? name : ofTopics)),
+                            value.text()))
+                    .map(now -> ofDefault(name, brokers.dynamic().get(name), value.text(), now, value.line()))
+                    .max(Comparator.comparing(change -> change.loss() != null))
+                    .ifPresent(changes::add);
         });
         new TreeMap<>(brokers.dynamic()).forEach((name, value) -> {
             // The controller sets that minimum itself, and refuses to delete it.
@@ -90,10 +100,9 @@ final class SettingDifferences {
     /** A topic can inherit this value, and have any other of its own. */
     private Change ofDefault(
             String name, @Nullable String from, @Nullable String to, Map<String, String> before, Line line) {
-        String ofTopics = SettingValues.inheritedFrom(name);
-        String loss = ofTopics == null || !cluster.hasTopics()
-                ? null
-                : new RecordLoss(before, to == null ? Map.of() : Map.of(ofTopics, to)).by(ofTopics);
+        String key = Objects.requireNonNullElse(SettingValues.inheritedFrom(name), name);
+        String loss =
+                cluster.hasTopics() ? new RecordLoss(before, to == null ? Map.of() : Map.of(key, to)).by(key) : null;
         return new Change(Contents.ALL_BROKERS, name, from, to, to, loss, false, line);
     }
 

@@ -117,10 +117,7 @@ final class YamlTree {
         if (event instanceof AliasEvent alias) {
             Node anchored = anchors.get(alias.getAlias().getValue());
             if (anchored == null) {
-                throw Mistakes.only(
-                        new Line(file, line),
-                        "this is not YAML: no anchor before it has the name "
-                                + Phrases.quoted(alias.getAlias().getValue()));
+                throw Mistakes.only(new Line(file, line), "this is not YAML: no anchor before it has the name after *");
             }
             return anchored;
         }

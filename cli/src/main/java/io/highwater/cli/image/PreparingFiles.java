@@ -30,6 +30,6 @@ public final class PreparingFiles {
                     TopicsVariable.asFile(topics, variables.getOrDefault(TopicsVariable.NAME + "_SEPARATOR", "")),
                     TopicsVariable.NAME);
         }
-        return files.isEmpty() ? null : files.result();
+        return files.isEmpty() ? null : files.resultForStart();
     }
 }

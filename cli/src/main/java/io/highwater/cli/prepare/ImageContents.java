@@ -9,6 +9,7 @@ import io.highwater.controlplane.TopicDefinition;
 import io.highwater.controlplane.TopicView;
 import io.highwater.controlplane.access.SecurityMetadata;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -57,7 +58,7 @@ final class ImageContents {
                 topics,
                 image.topicNames().stream().anyMatch(name -> !name.startsWith("__")),
                 Map.of(),
-                new Contents.Brokers(broker.config().raw(), Set.of(), image.config(Contents.ALL_BROKERS)),
+                new Contents.Brokers(broker.config().raw(), Set.of(), image.config(Contents.ALL_BROKERS), List.of()),
                 groups,
                 true, // without one, the controller says so
                 Set.copyOf(DescribeAclsResponse.aclBindings(acls.resources())),

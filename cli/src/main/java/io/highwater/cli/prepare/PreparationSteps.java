@@ -7,6 +7,7 @@ import io.highwater.cli.apply.BatchSender;
 import io.highwater.cli.apply.ChangeRequests;
 import io.highwater.cli.apply.ClusterFile;
 import io.highwater.cli.apply.Contents;
+import io.highwater.cli.apply.DeadRules;
 import io.highwater.cli.apply.Differences;
 import io.highwater.cli.apply.DifferencesText;
 import io.highwater.cli.apply.Item;
@@ -82,8 +83,19 @@ final class PreparationSteps {
     void createAcls() throws IOException, InterruptedException {
         List<Item.Acl> pending = pending(file.acls());
         if (!pending.isEmpty()) {
-            finish("ACLs", pending, causesOf(requests.createAcls(pending(compare().access.acls))));
+            Map<Item, String> refused = dead(pending);
+            refused.putAll(causesOf(requests.createAcls(pending(compare().access.acls).stream()
+                    .filter(acl -> !refused.containsKey(acl))
+                    .toList())));
+            finish("ACLs", pending, refused);
         }
+    }
+
+    private Map<Item, String> dead(List<? extends Item> items) {
+        Map<Item, String> dead = new LinkedHashMap<>();
+        items.forEach(item -> dead.computeIfAbsent(item, DeadRules::mistakeIn));
+        stopIfNeeded(dead);
+        return dead;
     }
 
     /** A user without a password in the file is another's to create. */
@@ -122,15 +134,15 @@ final class PreparationSteps {
         List<Item.Quota> pending = pending(file.quotas());
         if (!pending.isEmpty()) {
             var present = Objects.requireNonNull(compare().cluster.quotas());
-            finish(
-                    "quotas",
-                    pending,
-                    causesOf(requests.alterQuotas(
-                            pending.stream()
-                                    .filter(quota -> !present.getOrDefault(quota.entity(), Map.of())
+            Map<Item, String> refused = dead(pending);
+            refused.putAll(causesOf(requests.alterQuotas(
+                    pending.stream()
+                            .filter(quota -> !refused.containsKey(quota)
+                                    && !present.getOrDefault(quota.entity(), Map.of())
                                             .containsKey(quota.name()))
-                                    .toList(),
-                            false)));
+                            .toList(),
+                    false)));
+            finish("quotas", pending, refused);
         }
     }
 

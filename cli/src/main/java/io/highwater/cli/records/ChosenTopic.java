@@ -3,10 +3,12 @@ package io.highwater.cli.records;
 import io.highwater.broker.boot.Reason;
 import io.highwater.broker.boot.StartRefusedException;
 import io.highwater.cli.client.ClusterConnection;
+import io.highwater.console.schema.RegistrySettings;
+import io.highwater.console.schema.SchemaRegistry;
+import io.highwater.scheduling.Clock;
 import io.highwater.text.Phrases;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.TopicDescription;
@@ -17,8 +19,6 @@ import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.errors.GroupAuthorizationException;
-import org.apache.kafka.common.errors.InterruptException;
-import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
@@ -33,6 +33,9 @@ public record ChosenTopic(
         ClusterConnection cluster, String name, @Nullable Integer partition) {
     /** The command can go on without this answer. */
     private static final int DESCRIBE_MS = 2_000;
+
+    /** Of a key or value, of its JSON, and of all remembered schemas. */
+    private static final int MAX_SCHEMA_BYTES = 16 << 20;
 
     /** Fails if the topic or the chosen partition is not among those that a client has found. */
     List<TopicPartition> among(List<PartitionInfo> found) {
@@ -49,29 +52,25 @@ public record ChosenTopic(
                 .toList();
     }
 
+    /** Null unless the address or the client's settings name one. */
+    @Nullable
+    SchemaRegistry registry(@Nullable String url, SchemaRegistry.Use use) {
+        try {
+            RegistrySettings settings = RegistrySettings.ofClient(cluster.settings(), url);
+            return settings == null ? null : new SchemaRegistry(settings, use, MAX_SCHEMA_BYTES, Clock.SYSTEM);
+        } catch (KafkaException e) {
+            throw new StartRefusedException(
+                    Phrases.printable("the settings of the schema registry cannot be used: " + Reason.of(e)
+                            + "; --set schema.registry.url= works without it"),
+                    e);
+        }
+    }
+
     /** Null if the cluster does not say. */
     @Nullable
     TopicDescription describe(Admin admin) {
         var options = new DescribeTopicsOptions().timeoutMs(DESCRIBE_MS);
         return orNull(admin.describeTopics(List.of(name), options).allTopicNames(), name);
-    }
-
-    /** The number of partitions of another topic, or 0 if the cluster has none of that name, or hides it. */
-    int partitionsOf(String other) {
-        try (Admin admin = cluster.admin()) {
-            return admin.describeTopics(List.of(other)).allTopicNames().get().values().stream()
-                    .mapToInt(found -> found.partitions().size())
-                    .sum();
-        } catch (ExecutionException e) {
-            if (e.getCause() instanceof UnknownTopicOrPartitionException
-                    || e.getCause() instanceof InvalidTopicException
-                    || e.getCause() instanceof TopicAuthorizationException) {
-                return 0;
-            }
-            throw new KafkaException("the cluster does not say how many partitions its topic has: " + Reason.of(e), e);
-        } catch (InterruptedException e) {
-            throw new InterruptException(e);
-        }
     }
 
     static <K, T> @Nullable T orNull(KafkaFuture<Map<K, T>> answers, K key) {

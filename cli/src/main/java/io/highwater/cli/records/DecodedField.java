@@ -7,22 +7,30 @@ import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.LongNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import com.fasterxml.jackson.databind.util.RawValue;
 import io.highwater.console.schema.Decoded;
+import io.highwater.console.schema.JsonInput;
 import java.io.IOException;
 import java.nio.CharBuffer;
 import java.util.HexFormat;
 import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The field {@code decoded} of a line of JSON, which is only for reading. Its checksum lets {@code produce} notice an edit
- * that it would not obey. A tool such as jq may change the spacing, the order of fields and the spelling of numbers.
+ * The field {@code decoded} of a line of JSON, with the JSON of its key and value. By its checksum, {@code produce} tells
+ * an edit, which it encodes, from a copy, which keeps its bytes. A tool such as jq may change the spacing, the order of fields and the spelling of numbers.
  * Before version 1.7, jq also rounds each number to a double.
  */
 final class DecodedField {
     static final String NAME = "decoded";
+
+    /** Ends the name of the field that has the schema of the key or value. */
+    static final String SCHEMA = "Schema";
 
     /** Of a key or value. With so many, the line still fits the limits of {@code produce}. */
     private static final int MAX_BYTES = 1 << 20;
@@ -32,9 +40,7 @@ final class DecodedField {
     /** jq 1.6 reads no more than 128 levels of objects. */
     private static final int MAX_DEPTH = 100;
 
-    /** A number with more digits was not rounded to a double. */
-    private static final int DOUBLE_DIGITS = 17;
-
+    private static final Pattern FIELD = Pattern.compile("(key|value)(Schema|Error)?|checksum");
     private static final String CHECKSUM = "checksum";
     private static final ObjectMapper MAPPER = new ObjectMapper(JsonFactory.builder()
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
@@ -43,6 +49,15 @@ final class DecodedField {
                     .maxNestingDepth(MAX_DEPTH)
                     .build())
             .build());
+
+    enum State {
+        /** Or absent. */
+        UNCHANGED,
+        /** Only in digits that a double lacks. */
+        ROUNDED,
+        /** Or written by hand. */
+        EDITED
+    }
 
     private DecodedField() {}
 
@@ -58,16 +73,18 @@ final class DecodedField {
         return written.put(CHECKSUM, checksum(asRead));
     }
 
-    /** Fails unless the field is absent or unchanged. */
-    static void check(JsonNode field) throws IOException {
+    static State stateOf(JsonNode field) throws IOException {
         if (field.isMissingNode() || field.isNull()) {
-            return;
+            return State.UNCHANGED;
         }
-        if (!(field instanceof ObjectNode parts
-                && field.path(CHECKSUM).asText().startsWith(checksum(parts.without(CHECKSUM))))) {
-            throw new IOException("the field \"decoded\" was changed, but produce cannot encode it;"
-                    + " remove that field to send \"key\" and \"value\" as they are");
+        if (!(field instanceof ObjectNode parts)
+                || !parts.propertyStream()
+                        .allMatch(each -> FIELD.matcher(each.getKey()).matches())) {
+            throw new IOException("the field \"decoded\" must be an object with key, value, keySchema or valueSchema");
         }
+        String written = field.path(CHECKSUM).asText();
+        String now = checksum(parts.without(CHECKSUM));
+        return written.equals(now) ? State.UNCHANGED : written.startsWith(now) ? State.ROUNDED : State.EDITED;
     }
 
     private static void add(
@@ -81,13 +98,17 @@ final class DecodedField {
                 : "it is too large or deep for --json, repeats a name, or has half a character";
         try {
             if (json != null && json.length <= MAX_BYTES) {
-                JsonNode tree = MAPPER.readTree(json);
-                String text = new String(json, UTF_8); // a tree would round decimals
+                JsonNode tree = JsonInput.exactly(MAPPER.createParser(json));
+                String text = new String(json, UTF_8); // a tree would spell numbers otherwise
                 if (text.contains("\\uD")) { // jq stops at half of a surrogate pair
                     var unused = UTF_8.newEncoder().encode(CharBuffer.wrap(tree.toString()));
                 }
                 asRead.set(name, tree);
                 written.putRawValue(name, new RawValue(inAscii ? ascii(text) : text));
+                String id = Objects.requireNonNull(part.schema());
+                JsonNode schema = id.contains("-") ? TextNode.valueOf(id) : LongNode.valueOf(Long.parseLong(id));
+                asRead.set(name + SCHEMA, schema);
+                written.set(name + SCHEMA, schema);
                 return;
             }
         } catch (IOException e) {
@@ -109,17 +130,18 @@ final class DecodedField {
 
     /** Its second half covers the digits that a double loses, and is absent if there are none. */
     private static String checksum(JsonNode parts) {
-        long exact = hashOfLongNumbers(parts);
+        // A line of 0.10 names no schema, and its checksum leaves the last digits of fractions out.
+        long exact = hashOfLongNumbers(parts, parts.has("key" + SCHEMA) || parts.has("value" + SCHEMA));
         return HexFormat.of().toHexDigits(hash(parts))
                 + (exact == 0 ? "" : HexFormat.of().toHexDigits(exact));
     }
 
-    private static long hashOfLongNumbers(JsonNode node) {
-        boolean isLong = node.isIntegralNumber()
-                && node.decimalValue().stripTrailingZeros().precision() > DOUBLE_DIGITS;
-        long hash = isLong ? hash(node.asText()) : 0;
+    private static long hashOfLongNumbers(JsonNode node, boolean withFractions) {
+        long hash = (withFractions ? node.isNumber() : node.isIntegralNumber()) && JsonInput.hasManyDigits(node)
+                ? hash(node.asText())
+                : 0;
         for (JsonNode item : node) {
-            hash += hashOfLongNumbers(item);
+            hash += hashOfLongNumbers(item, withFractions);
         }
         return hash;
     }

@@ -2,17 +2,15 @@ package io.highwater.cli.records;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.highwater.console.schema.JsonInput;
 import io.highwater.text.Phrases;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -29,22 +27,13 @@ import org.jspecify.annotations.Nullable;
 
 /** A record as one line of JSON, in the format of the live view's {@code save.js}. */
 final class JsonLines {
-    /** Bounds the memory for a line's tree. A header has six. */
-    private static final int MAX_TOKENS = 500_000;
-
-    private static final ObjectMapper MAPPER = new ObjectMapper(JsonFactory.builder()
-                    .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-                    .streamReadConstraints(StreamReadConstraints.builder()
-                            .maxStringLength(Integer.MAX_VALUE)
-                            .maxTokenCount(MAX_TOKENS)
-                            .build())
-                    .build())
-            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+    private static final ObjectMapper MAPPER = new ObjectMapper();
     private static final ObjectWriter ASCII = MAPPER.writer().with(JsonWriteFeature.ESCAPE_NON_ASCII);
 
     private static final Set<String> FIELDS = Set.of(
             "topic",
             "partition",
+            "partitions",
             "offset",
             "timestamp",
             "transaction",
@@ -79,10 +68,12 @@ final class JsonLines {
     }
 
     /** The line means the same either way, but only ASCII survives the code page of a pipe in PowerShell. */
-    static String write(ConsumerRecord<byte[], byte[]> record, LineDecoder.Parts decoded, boolean inAscii) {
+    static String write(
+            ConsumerRecord<byte[], byte[]> record, int partitions, LineDecoder.Parts decoded, boolean inAscii) {
         ObjectNode line = MAPPER.createObjectNode()
                 .put("topic", record.topic())
                 .put("partition", record.partition())
+                .put("partitions", partitions)
                 .put("offset", record.offset())
                 .put("timestamp", record.timestamp());
         put(line, "key", record.key());
@@ -106,11 +97,11 @@ final class JsonLines {
     static LineRecord read(String text) throws IOException {
         JsonNode line;
         try {
-            line = MAPPER.readTree(text);
+            line = JsonInput.read(text);
         } catch (JsonProcessingException e) {
             throw new IOException(
                     "it is not one JSON object on one line: "
-                            + Phrases.cut(e.getOriginalMessage().split(" \\((start marker|of type|for )", 2)[0])
+                            + reasonOf(e)
                             + (DOCUMENT.matcher(text).matches() ? "; with --whole instead, all is one value" : ""),
                     e);
         }
@@ -121,7 +112,7 @@ final class JsonLines {
             throw new IOException(
                     "kcat -J has wrapped this record; to copy records, use consume --json and produce --json");
         }
-        if (!line.has("value")) {
+        if (!line.has("value") && !line.path(DecodedField.NAME).has("value")) {
             throw new IOException("it is no object with the field \"value\"" + AS_VALUES);
         }
         for (Map.Entry<String, JsonNode> field : line.properties()) {
@@ -129,10 +120,10 @@ final class JsonLines {
                 throw new IOException("a record has no field " + Phrases.quoted(field.getKey()) + AS_VALUES);
             }
         }
-        DecodedField.check(line.path(DecodedField.NAME));
+        DecodedField.State state = DecodedField.stateOf(line.path(DecodedField.NAME));
         return new LineRecord(
-                bytes(line.path("key"), "the key"),
-                bytes(line.path("value"), "the value"),
+                isJson(line.path("key")) ? null : bytes(line.path("key"), "the key"),
+                isJson(line.path("value")) ? null : bytes(line.path("value"), "the value"),
                 headers(line.path("headers")),
                 number(
                         line.path("timestamp"),
@@ -141,7 +132,36 @@ final class JsonLines {
                         "the timestamp must be a number of milliseconds since 1970"),
                 origin(line),
                 line.hasNonNull("transaction")
-                        && !line.get("transaction").asText().equals("COMMITTED"));
+                        && !line.get("transaction").asText().equals("COMMITTED"),
+                meaningOf("key", line, state),
+                meaningOf("value", line, state));
+    }
+
+    static String reasonOf(JsonProcessingException failure) {
+        return Phrases.cut(failure.getOriginalMessage().split(" \\((start marker|of type|for )", 2)[0]);
+    }
+
+    /** Whether a key or value is to be encoded, and does not stand for bytes. */
+    private static boolean isJson(JsonNode part) {
+        return !isAbsent(part) && !part.isTextual() && !part.has("base64");
+    }
+
+    private static Meaning meaningOf(String name, JsonNode line, DecodedField.State state) throws IOException {
+        JsonNode edited = state == DecodedField.State.EDITED ? line.path(DecodedField.NAME) : MissingNode.getInstance();
+        JsonNode part = line.path(name);
+        JsonNode schema = line.path(DecodedField.NAME).path(name + DecodedField.SCHEMA);
+        String named = isAbsent(schema) ? null : schema.asText();
+        if (edited.has(name) && isJson(part)) {
+            throw new IOException("it has JSON for its " + name + " in two places; leave one out");
+        } else if (edited.has(name) && line.has(name) && part.isNull()) {
+            throw new IOException("its " + name + " is null, but not in its field \"decoded\"; leave one out");
+        } else if (edited.has(name) || isJson(part)) {
+            return new Meaning(Meaning.Form.JSON, edited.has(name) ? edited.get(name) : part, named);
+        }
+        return state == DecodedField.State.ROUNDED
+                        && line.path(DecodedField.NAME).has(name)
+                ? Meaning.ROUNDED
+                : part.isTextual() ? new Meaning(Meaning.Form.SAVED_TEXT, null, named) : Meaning.BYTES;
     }
 
     private static void put(ObjectNode parent, String name, byte @Nullable [] bytes) {
@@ -207,9 +227,12 @@ final class JsonLines {
         }
         Long partition =
                 number(line.path("partition"), 0, Integer.MAX_VALUE, "the partition must be a number from 0 on");
+        Long partitions =
+                number(line.path("partitions"), 1, Integer.MAX_VALUE, "partitions must be a number from 1 on");
         return new Origin(
                 topic.textValue(),
                 partition == null ? null : Integer.valueOf(partition.intValue()),
+                partitions == null ? null : Integer.valueOf(partitions.intValue()),
                 number(line.path("offset"), 0, Long.MAX_VALUE, "the offset must be a number from 0 on"));
     }
 

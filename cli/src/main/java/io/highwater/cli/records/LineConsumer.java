@@ -22,6 +22,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
@@ -70,9 +71,11 @@ public final class LineConsumer {
         try (Progress progress = new Progress(
                 shell.err(), shell.notesToTerminal() && !shell.printsToTerminal() && !shell.printsToPipe())) {
             consumer = new KafkaConsumer<>(settings(), new ByteArrayDeserializer(), new ByteArrayDeserializer());
-            List<TopicPartition> partitions = topic.among(consumer.partitionsFor(topic.name()));
+            List<PartitionInfo> found = consumer.partitionsFor(topic.name());
+            List<TopicPartition> partitions = topic.among(found);
             admin = topic.cluster().admin();
             TopicCursor cursor = new TopicCursor(consumer, admin, topic, range, shell, shortfalls);
+            cursor.partitionCount = found.size();
             refuseActiveGroup(admin);
             cursor.begin(highWatermarks(admin, partitions));
             if (range.group() != null && !range.continuesGroup()) {
@@ -220,7 +223,7 @@ public final class LineConsumer {
                 shell.note("offset " + record.offset() + " of " + record.topic() + "-" + record.partition() + " " + loss
                         + "; --json keeps this and all other records as they are");
             }
-            format.print(shown, decoded, out, shell.printsToTerminal());
+            format.print(shown, cursor.partitionCount, decoded, out, shell.printsToTerminal());
             printed++;
             bytes += Math.max(0L, record.serializedKeySize()) + Math.max(0, record.serializedValueSize());
         }

@@ -1,28 +1,21 @@
 package io.highwater.cli.records;
 
-import io.highwater.broker.boot.Reason;
-import io.highwater.broker.boot.StartRefusedException;
 import io.highwater.console.schema.Decoded;
 import io.highwater.console.schema.RecordDecoder;
-import io.highwater.console.schema.RegistrySettings;
 import io.highwater.console.schema.SchemaRegistry;
-import io.highwater.scheduling.Clock;
-import io.highwater.text.Phrases;
 import java.nio.ByteBuffer;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /** Decodes the records that {@code consume} prints, and says which it cannot decode. */
 public final class LineDecoder implements AutoCloseable {
-    /** Of a key or value, of its JSON, and of all remembered schemas. */
-    private static final int MAX_BYTES = 16 << 20;
-
     /** It names the first record for each of so many reasons. */
     private static final int MAX_NOTES = 5;
 
@@ -59,35 +52,28 @@ public final class LineDecoder implements AutoCloseable {
     private final Set<String> noted = new HashSet<>();
     private long undecoded;
 
-    private LineDecoder(RegistrySettings settings, String topic, Shell shell) {
-        this.registry = new SchemaRegistry(settings, MAX_BYTES, Clock.SYSTEM);
+    private LineDecoder(SchemaRegistry registry, String topic, Shell shell) {
+        this.registry = registry;
         this.decoder = new RecordDecoder(registry, topic);
         this.shell = shell;
     }
 
     /** Null unless the option or the client's settings name a registry. */
     public static @Nullable LineDecoder of(ChosenTopic topic, @Nullable String url, Shell shell) {
-        try {
-            RegistrySettings settings =
-                    RegistrySettings.ofClient(topic.cluster().settings(), url);
-            return settings == null ? null : new LineDecoder(settings, topic.name(), shell);
-        } catch (KafkaException e) {
-            throw new StartRefusedException(
-                    Phrases.printable("the settings of the schema registry cannot be used: " + Reason.of(e)), e);
-        }
+        SchemaRegistry registry = topic.registry(url, SchemaRegistry.Use.DECODING);
+        return registry == null ? null : new LineDecoder(registry, topic.name(), shell);
     }
 
     static boolean seemsToHaveSchema(ConsumerRecord<byte[], byte[]> record) {
-        return RecordDecoder.seemsToHaveSchema(
-                Utils.wrapNullable(record.value()), header(record, RecordDecoder.VALUE_HEADER));
+        return RecordDecoder.seemsToHaveSchema(Utils.wrapNullable(record.value()), headersOf(record.headers()));
     }
 
     Parts decode(ConsumerRecord<byte[], byte[]> record, boolean withKey) {
         ByteBuffer key = Utils.wrapNullable(record.key());
         ByteBuffer value = Utils.wrapNullable(record.value());
+        RecordDecoder.Headers headers = headersOf(record.headers());
         Parts parts = new Parts(
-                withKey ? decoder.decode(true, key, value, header(record, RecordDecoder.KEY_HEADER)) : null,
-                decoder.decode(false, value, key, header(record, RecordDecoder.VALUE_HEADER)));
+                withKey ? decoder.decode(true, key, value, headers) : null, decoder.decode(false, value, key, headers));
         if (parts.hasFailure()) {
             undecoded++;
             note("key", parts.key, record);
@@ -111,9 +97,13 @@ public final class LineDecoder implements AutoCloseable {
         }
     }
 
-    private static @Nullable ByteBuffer header(ConsumerRecord<?, ?> record, String name) {
-        Header last = record.headers().lastHeader(name);
-        return last == null ? null : Utils.wrapNullable(last.value());
+    static RecordDecoder.Headers headersOf(Iterable<Header> headers) {
+        if (!headers.iterator().hasNext()) {
+            return name -> null;
+        }
+        Map<String, byte @Nullable []> last = new HashMap<>();
+        headers.forEach(header -> last.put(header.key(), header.value()));
+        return name -> Utils.wrapNullable(last.get(name));
     }
 
     @Override

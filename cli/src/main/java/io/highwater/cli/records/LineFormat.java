@@ -71,13 +71,21 @@ public record LineFormat(boolean isJson, @Nullable String separator) {
     }
 
     /** A terminal gets control characters as their numbers, because it would obey them. */
-    void print(ConsumerRecord<byte[], byte[]> record, LineDecoder.Parts decoded, PrintStream out, boolean isTerminal) {
+    void print(
+            ConsumerRecord<byte[], byte[]> record,
+            int partitions,
+            LineDecoder.Parts decoded,
+            PrintStream out,
+            boolean isTerminal) {
         if (separator != null) {
             printPart(record.key(), out, isTerminal);
             out.writeBytes(separator.getBytes(UTF_8));
         }
         boolean inAscii = FileRules.OF_WINDOWS && !isTerminal; // elsewhere, grep must find letters as they are
-        printPart(isJson ? JsonLines.write(record, decoded, inAscii).getBytes(UTF_8) : record.value(), out, isTerminal);
+        printPart(
+                isJson ? JsonLines.write(record, partitions, decoded, inAscii).getBytes(UTF_8) : record.value(),
+                out,
+                isTerminal);
         out.write('\n');
     }
 

@@ -56,6 +56,7 @@ public final class LineProducer {
     private final ChosenTopic topic;
     private final boolean repartitions;
     private final LineFormat format;
+    private final @Nullable LineEncoder encoder;
     private final UnaryOperator<LineRecord> options;
     private final Shell shell;
     private final Deliveries deliveries = new Deliveries();
@@ -67,7 +68,7 @@ public final class LineProducer {
 
     // These belong to the reading thread.
     private final Set<String> noted = new HashSet<>();
-    private @Nullable TimestampRule timestamps;
+    private final OldRecords oldRecords;
     private long largestBytes;
     private boolean hasSentKeyless;
     private int suspectTimestamps;
@@ -77,14 +78,20 @@ public final class LineProducer {
 
     /**
      * @param repartitions whether to ignore the partitions that lines name
+     * @param isForced whether to write records that retention may delete at once
+     * @param encoder null without a schema registry
      * @param options adds to each record what the command line says of it
      */
     public LineProducer(
             ChosenTopic topic,
             boolean repartitions,
+            boolean isForced,
             LineFormat format,
+            @Nullable LineEncoder encoder,
             UnaryOperator<LineRecord> options,
             Shell shell) {
+        this.encoder = encoder;
+        this.oldRecords = new OldRecords(topic, isForced);
         this.topic = topic;
         this.repartitions = repartitions;
         this.format = format;
@@ -105,10 +112,12 @@ public final class LineProducer {
         Map<String, Object> settings = settings();
         try (Progress progress = new Progress(shell.err(), shell.notesToTerminal() && !isTyped);
                 var producer = new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
+            if (format.isJson()) {
+                oldRecords.checkWhetherNew();
+            }
             List<PartitionInfo> partitions = producer.partitionsFor(topic.name());
             var unused = topic.among(partitions);
-            var partitioning = new Partitioning(
-                    topic.name(), partitions.size(), topic.partition(), repartitions, topic::partitionsOf);
+            var partitioning = new Partitioning(topic.name(), partitions.size(), topic.partition(), repartitions);
             long maxBytes = Long.parseLong(String.valueOf(settings.get(ProducerConfig.MAX_REQUEST_SIZE_CONFIG))
                     .strip());
             shell.onSignal().accept(() -> {
@@ -158,7 +167,7 @@ public final class LineProducer {
         try {
             if (input.isWhole) { // one byte beyond the limit lets the producer refuse it
                 byte[] value = input.readNBytes((int) Math.min(maxBytes + 1, Integer.MAX_VALUE));
-                send(1, options.apply(LineRecord.of("", value)), topic.partition(), producer);
+                send(1, completed(LineRecord.of("", value)), topic.partition(), producer);
                 return;
             }
             input.limitLines(MAX_CHARS_PER_BYTE * maxBytes);
@@ -176,7 +185,10 @@ public final class LineProducer {
                 }
                 number++;
             }
-        } catch (IOException | RuntimeException | Error e) { // or it would count as the end of the input
+        } catch (IOException
+                | InterruptedException
+                | RuntimeException
+                | Error e) { // or it would count as the end of the input
             if (end.getCount() > 0) { // otherwise the producer was closed under this thread
                 String advice =
                         Reason.of(e).endsWith("as UTF-8") ? ", or send all bytes as one record with --whole" : "";
@@ -188,14 +200,21 @@ public final class LineProducer {
     }
 
     private void sendLine(long line, LineRecord read, Partitioning partitioning, KafkaProducer<byte[], byte[]> producer)
-            throws IOException {
+            throws IOException, InterruptedException {
         if (read.isUncommitted()) {
             uncommitted.incrementAndGet();
             return;
         }
-        LineRecord record = options.apply(read);
+        if (read.keyAs().form() == Meaning.Form.ROUNDED || read.valueAs().form() == Meaning.Form.ROUNDED) {
+            noteOnce(
+                    "rounded",
+                    line,
+                    "a number in its field decoded looks rounded by a tool, so the stored bytes are sent."
+                            + " To change that number, write it as a string");
+        }
+        LineRecord record = completed(read);
         Integer partition = format.isJson()
-                ? partitioning.of(read, record.key(), (kind, remark) -> noteOnce(kind, line, remark))
+                ? partitioning.of(record, read, (kind, remark) -> noteOnce(kind, line, remark))
                 : topic.partition();
         if (partition == null && record.value() == null && record.key() != null && partitioning.hasChoice()) {
             noteOnce(
@@ -219,8 +238,13 @@ public final class LineProducer {
         }
     }
 
+    private LineRecord completed(LineRecord read) throws IOException {
+        LineRecord record = options.apply(read);
+        return encoder == null ? LineEncoder.withoutRegistry(record) : encoder.encode(record);
+    }
+
     /** Returns whether the topic will probably refuse it. */
-    private boolean checkTimestamp(long line, LineRecord record) throws IOException {
+    private boolean checkTimestamp(long line, LineRecord record) throws IOException, InterruptedException {
         Long timestamp = record.timestamp();
         if (timestamp == null) {
             return false;
@@ -228,12 +252,12 @@ public final class LineProducer {
             noteOnce("no timestamp", line, "its timestamp -1 is not kept: such a record gets the present time");
             return false;
         }
-        timestamps = timestamps == null ? TimestampRule.of(topic) : timestamps;
-        String doubt = timestamps.doubt(timestamp, record.isCopy());
+        String doubt = oldRecords.check(timestamp, record.isCopy());
         if (doubt != null) {
             noteOnce("timestamp", line, doubt);
         }
-        boolean isSuspect = suspectTimestamps < MAX_SUSPECT_TIMESTAMPS && timestamps.refuses(timestamp);
+        boolean isSuspect =
+                suspectTimestamps < MAX_SUSPECT_TIMESTAMPS && oldRecords.rule().refuses(timestamp);
         suspectTimestamps += isSuspect ? 1 : 0;
         return isSuspect;
     }

@@ -20,22 +20,35 @@ public record LineRecord(
         List<Header> headers,
         @Nullable Long timestamp,
         Origin origin,
-        boolean isUncommitted) {
+        boolean isUncommitted,
+        Meaning keyAs,
+        Meaning valueAs) {
     static LineRecord of(String key, byte[] value) {
-        return new LineRecord(key.isEmpty() ? null : key.getBytes(UTF_8), value, List.of(), null, Origin.NONE, false);
+        return new LineRecord(
+                key.isEmpty() ? null : key.getBytes(UTF_8),
+                value,
+                List.of(),
+                null,
+                Origin.NONE,
+                false,
+                Meaning.TYPED,
+                Meaning.TYPED);
     }
 
     /** With this key unless it has one, with more headers, and if asked with null for an empty value. */
     public LineRecord with(@Nullable String otherKey, List<Header> more, boolean emptyIsNull) {
+        boolean getsKey = key == null && keyAs.json() == null;
         return new LineRecord(
-                key == null && otherKey != null ? otherKey.getBytes(UTF_8) : key,
+                getsKey && otherKey != null ? otherKey.getBytes(UTF_8) : key,
                 emptyIsNull && lengthOf(value) == 0 ? null : value,
                 more.isEmpty()
                         ? headers
                         : Stream.concat(headers.stream(), more.stream()).toList(),
                 timestamp,
                 origin,
-                isUncommitted);
+                isUncommitted,
+                getsKey ? Meaning.TYPED : keyAs,
+                valueAs);
     }
 
     /** Whether it was saved from a topic, and not written by hand. */

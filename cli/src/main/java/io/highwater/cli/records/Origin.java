@@ -6,12 +6,17 @@ import java.util.List;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
-/** Where a line says that its record was. Each part is null if the line does not say. */
+/**
+ * Where a line says that its record was. Each part is null if the line does not say.
+ *
+ * @param partitions how many its topic had
+ */
 public record Origin(
         @Nullable String topic,
         @Nullable Integer partition,
+        @Nullable Integer partitions,
         @Nullable Long offset) {
-    static final Origin NONE = new Origin(null, null, null);
+    static final Origin NONE = new Origin(null, null, null, null);
 
     /** Where the record was that a share group's dead letter stands for. Null if these are not a dead letter's headers. */
     public static @Nullable Origin ofDeadLetter(List<Header> headers) {
@@ -24,6 +29,7 @@ public record Origin(
         return new Origin(
                 topic,
                 partition.matches("\\d{1,9}") ? Integer.valueOf(partition) : null,
+                null,
                 offset.matches("\\d{1,18}") ? Long.valueOf(offset) : null);
     }
 

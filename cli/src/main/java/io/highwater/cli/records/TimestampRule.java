@@ -72,21 +72,20 @@ public record TimestampRule(boolean isReplaced, long retentionMs, long maxAgeMs,
         if (isReplaced) {
             return "the topic replaces its timestamp, because its message.timestamp.type is LogAppendTime";
         }
-        boolean expires = expires(timestamp);
-        String retention = isAssumed ? "the default retention" : "the retention";
         // Seconds have 10 digits from 2001 to 2286, and milliseconds have no more than 14 until the year 5138.
         boolean isSeconds = timestamp >= 1_000_000_000L && timestamp < 10_000_000_000L;
         if (!isCopy && (isSeconds || timestamp >= 100_000_000_000_000L)) {
             String unit = "its timestamp counts milliseconds, and so means " + Instant.ofEpochMilli(timestamp)
                     + (isSeconds ? "; append 000 to seconds" : "; cut it to 13 digits");
-            if (expires) {
-                throw new IOException(unit + ", or " + retention + " would delete the record");
+            if (expires(timestamp)) {
+                throw new IOException(unit + ", or " + retentionInWords() + " would delete the record");
             }
             return unit;
         }
-        return expires
-                ? "its timestamp is older than " + retention + " of " + Phrases.duration(retentionMs)
-                        + ", so it may be deleted at once; without the field timestamp, it counts as new"
-                : null;
+        return null;
+    }
+
+    String retentionInWords() {
+        return (isAssumed ? "the default retention of " : "the retention of ") + Phrases.duration(retentionMs);
     }
 }

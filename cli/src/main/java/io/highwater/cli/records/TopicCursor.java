@@ -20,6 +20,7 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.LogTruncationException;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
+import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -61,6 +62,9 @@ final class TopicCursor {
 
     /** Spent in {@link #poll} since the last sign of life. The time that a slow reader of the output takes is not in it. */
     private Duration waited = Duration.ZERO;
+
+    /** Of the whole topic, as the consumer has last seen it. */
+    int partitionCount;
 
     private @Nullable Uuid topicId;
     private long checkpointNanos;
@@ -268,7 +272,9 @@ final class TopicCursor {
     private void assignNewPartitions() {
         List<TopicPartition> all;
         try {
-            all = topic.among(consumer.partitionsFor(topic.name(), PROBE));
+            List<PartitionInfo> found = consumer.partitionsFor(topic.name(), PROBE);
+            all = topic.among(found);
+            partitionCount = found.size();
         } catch (TimeoutException e) {
             return; // counts as waiting
         }

@@ -7,13 +7,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.highwater.broker.boot.StartRefusedException;
 import java.io.ByteArrayInputStream;
-import java.util.List;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ClusterFileTest {
     private static final String SAMPLE = """
@@ -43,13 +49,13 @@ class ClusterFileTest {
 
     @Test
     void namesAndValuesStayText() {
-        ClusterFile file = ClusterFile.parse(SAMPLE, "f");
+        ClusterFile file = parse(SAMPLE);
 
-        assertThat(file.topics()).extracting(ClusterFile.Topic::name).containsExactly("007", "no", "null", "1e3");
+        assertThat(file.topics()).extracting(Item.Topic::name).containsExactly("007", "no", "null", "1e3");
         assertThat(file.topics().get(1).values())
                 .isEqualTo(Map.of("cleanup.policy", "compact,delete", "retention.ms", "1e3"));
         assertThat(file.topics().get(2).settings()).isNull();
-        assertThat(file.topics().get(3).settings()).isEmpty();
+        assertThat(file.topics().get(3).settings().byName()).isEmpty();
         assertThat(file.acls()).hasSize(2);
         assertThat(file.quotas().get(0).entity().entries())
                 .containsEntry("user", null)
@@ -64,7 +70,7 @@ class ClusterFileTest {
 
     @Test
     void allMistakesAreReportedAtOnceWithTheirLines() {
-        assertThatThrownBy(() -> ClusterFile.parse("""
+        assertThatThrownBy(() -> parse("""
                         topics:
                           a.b:
                             partition: 3
@@ -78,7 +84,7 @@ class ClusterFileTest {
                           - {principal: alice, topic: t, allow: raed}
                         quotas:
                           - {user: u, producer_byte_rate: 1 MB}
-                        """, "f"))
+                        """))
                 .hasMessageContainingAll(
                         "f has 11 mistakes:",
                         "f:3: unknown key \"partition\"; did you mean partitions?",
@@ -118,12 +124,12 @@ class ClusterFileTest {
                         "nested too deeply",
                         "topics:\n  t0: &a0 {}\n" + doubling,
                         "with its aliases",
-                        " ".repeat(ClusterFile.MAX_BYTES + 1),
+                        " ".repeat(ClusterFiles.MAX_BYTES + 1),
                         "larger than 16.0 MiB")
                 .forEach((text, message) -> assertThatThrownBy(() -> read(text.getBytes(UTF_8)))
                         .isInstanceOf(StartRefusedException.class)
                         .hasMessageContaining(message));
-        assertThatThrownBy(() -> ClusterFile.parse(SAMPLE.replace("ns: 6", "ns:\u00a06"), "f"))
+        assertThatThrownBy(() -> parse(SAMPLE.replace("ns: 6", "ns:\u00a06")))
                 .hasMessageContaining("line 3 has a no-break space");
         assertThatThrownBy(() -> read(SAMPLE.getBytes(ISO_8859_1))).hasMessageContaining("f:15: this is not UTF-8");
     }
@@ -132,17 +138,111 @@ class ClusterFileTest {
     void anExportThatIsCutAnywhereIsRefused() {
         var topic = new Contents.Topic(
                 Uuid.ZERO_UUID, 12, 3, 3, 3, false, new TreeMap<>(Map.of("retention.ms", "604800000")), Map.of());
-        String whole = ClusterFileWriter.write(new TreeMap<>(Map.of("a", topic, "b", topic)), List.of(), Map.of());
+        String whole = ClusterFileWriter.write(
+                new Contents(
+                        new TreeMap<>(Map.of("a", topic, "b", topic)),
+                        true,
+                        Map.of(),
+                        null,
+                        new TreeMap<>(),
+                        true,
+                        Set.of(),
+                        Map.of(),
+                        Map.of()),
+                new TreeMap<>());
 
-        assertThat(ClusterFile.parse(whole.strip(), "f").topics()).hasSize(2);
+        assertThat(parse(whole.strip()).topics()).hasSize(2);
         for (int length = 0; length < whole.strip().length(); length++) {
             String cut = whole.substring(0, length);
-            assertThatThrownBy(() -> ClusterFile.parse(cut, "f"))
-                    .hasMessageMatching("f:\\d+: the file is (cut off|empty).*");
+            assertThatThrownBy(() -> parse(cut)).hasMessageMatching("f:\\d+: the file is (cut off|empty).*");
         }
     }
 
     private static ClusterFile read(byte[] bytes) {
-        return ClusterFile.read(new ByteArrayInputStream(bytes), "f");
+        return new ClusterFiles()
+                .add(new ByteArrayInputStream(bytes), "f", Path.of(""))
+                .result();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            acls: [{principal: "User:a", topic: t, host: null, deny: read}]      | host has no value
+            acls: [{principal: "User:a", topic: ~, deny: read}]                  | topic has no value
+            quotas: [{user: a, client-id: NULL, request_percentage: 1}]          | client-id has no value
+            topics: {t: {settings: {cleanup.policy: [compact, Null]}}}           | cleanup.policy has no value
+            acls: [{principal: "user:a", topic: t, deny: read}]                  | must begin with User:
+            acls: [{principal: "User: a", topic: t, deny: read}]                 | a space or a line end
+            acls: [{principal: "User:a\\n", topic: t, deny: read}]                | a space or a line end
+            acls: [{principal: "User:a", topic: "hr.*", deny: read}]             | add pattern: prefixed
+            acls: [{principal: "User:a", topic: "a, b", deny: read}]             | no topic can have the name
+            acls: [{principal: "User:a", group: "*", pattern: prefixed, deny: all}] | only without pattern
+            acls: [{principal: "User:a", topic: t, host: app.local, deny: read}] | no IP address
+            acls: [{principal: "User:a", topic: t, host: "::1", deny: read}]     | as 0:0:0:0:0:0:0:1
+            acls: [{principal: "User:a", group: g, deny: write}]                 | no request needs write on a group
+            acls: [{principal: "User:*"}]                                        | only files that are the whole cluster
+            quotas: [{user: <default>, request_percentage: 1}]                   | use the key default
+            quotas: [{user: "User:a", request_percentage: 1}]                    | without User:
+            users: {a: {password: s3cret}}                                       | does not belong into this file
+            users: {a: {password: {s3cret: x}}}                                  | does not belong into this file
+            defaults: {retention.ms: 1}                                          | has the name log.retention.ms
+            defaults: {log.retention.hours: 1}                                   | use log.retention.ms
+            defaults: {log.retention.m: 1}                                       | unknown setting
+            cluster: {whole: yes}                                                | true or false
+            """)
+    void whatCannotMeanWhatItSeemsToIsAMistakeWithItsLine(String text, String cause) {
+        assertThatThrownBy(() -> parse("# one\n" + text))
+                .hasMessageStartingWith("f:2: ")
+                .hasMessageContaining(cause)
+                .hasMessageNotContaining("s3cret");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            topics: {t: {partitions: 1}}                 | topics: {t: {partitions: 2}}                            | the topic t contradicts a:1
+            topics: {t.u: {}}                            | topics: {t_u: {}}                                       | collides with t.u in a:1
+            groups: {g: {settings: {}}}                  | groups: {g: {settings: {share.auto.offset.reset: latest}}} | the group g contradicts a:1
+            defaults: {log.retention.ms: 1}              | defaults: {log.retention.ms: 2}                         | contradicts a:1
+            cluster: {id: x}                             | cluster: {id: y}                                        | the cluster's id contradicts a:1
+            users: {u: {password: {variable: A}}}        | users: {u: {password: {variable: B}}}                   | the password of u contradicts a:1
+            quotas: [{user: u, request_percentage: 1}]   | quotas: [{user: u}]                                     | contradicts a:1
+            acls: [{principal: "User:u"}]                | quotas: [{user: u, request_percentage: 1}]              | the empty entry in a:1 revokes
+            acls: [{principal: "User:u"}]                | acls: [{principal: "User:u", topic: t, allow: read}]    | the empty entry in a:1 revokes
+            acls: [{principal: "User:u", topic: t, deny: all}] | acls: [{principal: "User:u", topic: t, allow: read}] | allows what a:1 denies
+            """)
+    void filesMayRepeatButNotContradictEachOther(String first, String second, String cause) {
+        assertThat(new ClusterFiles().add(first, "a").add(first, "b").result().topics())
+                .hasSizeLessThanOrEqualTo(1);
+        assertThatThrownBy(() ->
+                        new ClusterFiles().add(first, "a").add(second, "b").result())
+                .hasMessageStartingWith("b:1: ")
+                .hasMessageContaining(cause);
+    }
+
+    @Test
+    void aFolderHasItsYamlFilesAndTheirPasswords(@TempDir Path folder) throws IOException {
+        assertThatThrownBy(() -> new ClusterFiles().add(folder)).hasMessageContaining("end in .yaml or .yml");
+        Path team = Files.createDirectory(folder.resolve("team"));
+        Files.writeString(team.resolve("a.YML"), "x-days: &d 1\nusers: {u: {password: {file: secret}}}\n---\n");
+        Files.writeString(team.resolve("secret"), "\uFEFF pä ss\r\n");
+        Files.writeString(
+                folder.resolve("b.yaml"), "topics: {t: {settings: {message.format.version: 3.0, flush.ms: !!int 3}}}");
+        Files.writeString(Files.createDirectory(folder.resolve(".github")).resolve("ci.yaml"), "on: push");
+
+        ClusterFile file = new ClusterFiles().add(folder).result();
+
+        assertThat(file.users().getFirst().password().read()).isEqualTo(" pä ss");
+        assertThat(file.topics().getFirst().values()).isEqualTo(Map.of("flush.ms", "3"));
+        assertThat(file.notes()).singleElement().asString().contains("b.yaml:1: message.format.version is skipped");
+    }
+
+    @Test
+    void aliasesCannotMakeAHugeValue() {
+        assertThatThrownBy(() -> parse("topics: {a: {settings: {y: &s " + "b".repeat(30_000) + ", x: ["
+                        + "*s,".repeat(10_000) + "a]}}}"))
+                .hasMessageContaining("with its aliases");
+    }
+
+    private static ClusterFile parse(String text) {
+        return new ClusterFiles().add(text, "f").result();
     }
 }

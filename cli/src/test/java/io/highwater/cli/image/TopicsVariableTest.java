@@ -3,6 +3,8 @@ package io.highwater.cli.image;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.highwater.cli.apply.ClusterFile;
+import io.highwater.cli.apply.ClusterFiles;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -12,9 +14,8 @@ class TopicsVariableTest {
     void eachSeparatorGivesTheSameTopics() {
         List<String> entries = List.of("a:1:2", "b:3:1:compact,delete", "delete:1:1:delete", "a:1:2", "007:2:1:");
         Map.of("", ",", ",", " ,\n ", ";", ";", "$'\n'", "\n", "$'\\n'", "\n", " ", "  ")
-                .forEach((separators, between) -> assertThat(
-                                TopicsVariable.parse(String.join(between, entries) + between, separators)
-                                        .topics())
+                .forEach((separators, between) -> assertThat(parse(String.join(between, entries) + between, separators)
+                                .topics())
                         .as(separators)
                         .map(topic -> topic.name() + " " + topic.partitions() + " " + topic.replicationFactor() + " "
                                 + topic.values())
@@ -35,9 +36,15 @@ class TopicsVariableTest {
                         "b:1:x", "replication.factor needs a number",
                         "\"}\033:1:1", "name is invalid",
                         "a:2:1", "is already in")
-                .forEach((entry, cause) -> assertThatThrownBy(() -> TopicsVariable.parse("a:1:1," + entry, ""))
+                .forEach((entry, cause) -> assertThatThrownBy(() -> parse("a:1:1," + entry, ""))
                         .hasMessageStartingWith("KAFKA_CREATE_TOPICS:2: ")
                         .hasMessageContaining(cause)
                         .hasMessageNotContaining("\033"));
+    }
+
+    private static ClusterFile parse(String text, String separators) {
+        return new ClusterFiles()
+                .add(TopicsVariable.asFile(text, separators), TopicsVariable.NAME)
+                .result();
     }
 }

@@ -5,10 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.cli.apply.ClusterFile;
+import io.highwater.cli.apply.ClusterFiles;
+import io.highwater.cli.apply.Item;
+import io.highwater.cli.apply.PreparedItems;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -58,13 +62,16 @@ class FilePreparationTest {
     /** With other hashes, the first start after an upgrade would bring back what was deleted. */
     @Test
     void theStoredHashesStayTheSame() {
-        ClusterFile file = ClusterFile.parse(
-                WIDE + "\n" + ON_CLUSTER + "\nquotas:\n- {user: a, default: client-id, producer_byte_rate: 1}", "f");
+        ClusterFile file =
+                parse(WIDE + "\n" + ON_CLUSTER + "\nquotas:\n- {user: a, default: client-id, producer_byte_rate: 1}");
 
-        assertThat(PreparedItems.settingsFor(List.of(
-                        new Item.Topic("f", 1, file.topics().get(0)),
-                        new Item.Acl("f", 1, file.acls().get(0).binding()),
-                        new Item.Quota("f", 1, file.quotas().get(0).entity(), "producer_byte_rate", 1))))
+        assertThat(
+                        PreparedItems.adding(List.of(
+                                        file.topics().getFirst(),
+                                        file.acls().getFirst(),
+                                        file.quotas().getFirst()))
+                                .stream()
+                                .collect(Collectors.toMap(Item.Change::name, Item.Change::to)))
                 .isEqualTo(Map.of(
                         "highwater.moves.prepared.83955066bf4665b9",
                         "8f2c6e556c326dfb,9f46a5a4973e069a,a53b765e611a1d17"));
@@ -80,6 +87,10 @@ class FilePreparationTest {
     private void prepare(String yaml, Map<String, String> settings) {
         Map<String, String> all = new HashMap<>(settings);
         all.put("log.dirs", data.toString());
-        var unused = FilePreparation.ofNode(List.of(ClusterFile.parse(yaml, "f")), BrokerConfig.ofGiven(all, false));
+        var unused = FilePreparation.ofNode(parse(yaml), BrokerConfig.ofGiven(all, false));
+    }
+
+    private static ClusterFile parse(String yaml) {
+        return new ClusterFiles().add(yaml, "f").result();
     }
 }

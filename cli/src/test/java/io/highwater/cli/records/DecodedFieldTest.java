@@ -2,7 +2,6 @@ package io.highwater.cli.records;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.highwater.console.schema.Decoded;
 import java.io.IOException;
@@ -27,16 +26,35 @@ class DecodedFieldTest {
     void aNumberThatJqHasRoundedIsNoEdit(String written, String ofJq) throws IOException {
         String line = line("[" + written + "]");
 
-        assertThat(JsonLines.read(line).value()).containsExactly('v');
-        assertThat(JsonLines.read(line.replace("[" + written, "[" + ofJq)).value())
-                .containsExactly('v');
+        assertThat(JsonLines.read(line).valueAs().json()).isNull();
+        assertThat(JsonLines.read(line.replace("[" + written, "[" + ofJq))
+                        .valueAs()
+                        .json())
+                .isNull();
     }
 
     @ParameterizedTest
-    @CsvSource({"4711, 4712", "9223372036854775807, 9223372036854775806", "0.1, 0.1000000001", "1, true"})
-    void anotherValueIsAnEdit(String written, String edited) {
-        assertThatThrownBy(() -> JsonLines.read(line("[" + written + "]").replace("[" + written, "[" + edited)))
-                .hasMessageContaining("was changed");
+    @CsvSource({
+        "4711, 4712",
+        "9223372036854775807, 9223372036854775806",
+        "0.1, 0.1000000001",
+        "1, true",
+        "1234567890123456789.000000001, 1234567890123456789.000000002"
+    })
+    void anotherValueIsAnEdit(String written, String edited) throws IOException {
+        assertThat(JsonLines.read(line("[" + written + "]").replace("[" + written, "[" + edited))
+                        .valueAs()
+                        .json())
+                .hasToString("[" + edited + "]");
+    }
+
+    @Test
+    void aRoundedNumberIsNotPassedOverInSilence() throws IOException {
+        String line = line("[100.000000000000000001]");
+
+        assertThat(JsonLines.read(line).valueAs()).isNotEqualTo(Meaning.ROUNDED);
+        assertThat(JsonLines.read(line.replace("100.000000000000000001", "100")).valueAs())
+                .isEqualTo(Meaning.ROUNDED);
     }
 
     @Test
@@ -49,7 +67,8 @@ class DecodedFieldTest {
     private static String line(String json) {
         return JsonLines.write(
                 new ConsumerRecord<>("t", 0, 0, null, new byte[] {'v'}),
-                new LineDecoder.Parts(null, new Decoded(json.getBytes(UTF_8), null)),
+                1,
+                new LineDecoder.Parts(null, new Decoded(json.getBytes(UTF_8), "1", null)),
                 false);
     }
 }

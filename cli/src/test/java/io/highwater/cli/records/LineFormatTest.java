@@ -44,7 +44,7 @@ class LineFormatTest {
 
     private static boolean readsBack(LineFormat format, ConsumerRecord<byte[], byte[]> record) {
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
-        format.print(record, LineDecoder.Parts.NONE, new PrintStream(printed, true, UTF_8), false);
+        format.print(record, 1, LineDecoder.Parts.NONE, new PrintStream(printed, true, UTF_8), false);
         Utf8Lines lines = new Utf8Lines(new ByteArrayInputStream(printed.toByteArray()));
         try {
             String line = lines.next();

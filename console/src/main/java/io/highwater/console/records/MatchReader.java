@@ -12,7 +12,9 @@ import io.highwater.storage.validation.RecordPreviews.Limits;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiPredicate;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
@@ -25,8 +27,8 @@ final class MatchReader {
     /** The id of a schema is looked for in so many. */
     private static final int MAX_HEADERS = 1_000;
 
-    private static final ByteBuffer KEY_HEADER = UTF_8.encode(RecordDecoder.KEY_HEADER);
-    private static final ByteBuffer VALUE_HEADER = UTF_8.encode(RecordDecoder.VALUE_HEADER);
+    /** The few names that a decoder asks for. */
+    private static final Map<String, ByteBuffer> NAMES = new ConcurrentHashMap<>();
 
     private final RecordPreviews.Filter filter;
     private final Limits limits;
@@ -77,8 +79,9 @@ final class MatchReader {
     }
 
     private boolean offer(RecordPreview record, RecordDecoder schemas, BiPredicate<RecordPreview, Decodings> found) {
-        Decoded key = schemas.decode(true, bytes(record.key()), bytes(record.value()), header(record, KEY_HEADER));
-        Decoded value = schemas.decode(false, bytes(record.value()), bytes(record.key()), header(record, VALUE_HEADER));
+        RecordDecoder.Headers named = name -> header(record, name);
+        Decoded key = schemas.decode(true, bytes(record.key()), bytes(record.value()), named);
+        Decoded value = schemas.decode(false, bytes(record.value()), bytes(record.key()), named);
         boolean isCounted = hasFailed(Field.VALUE, value) || hasFailed(Field.KEY, key);
         undecoded += isCounted ? 1 : 0;
         RecordPreview.Match match =
@@ -116,10 +119,10 @@ final class MatchReader {
         return part == null || part.json() == null ? Optional.empty() : previews.find(field, part.json());
     }
 
-    private static @Nullable ByteBuffer header(RecordPreview record, ByteBuffer name) {
+    private static @Nullable ByteBuffer header(RecordPreview record, String name) {
         ByteBuffer last = null;
         for (RecordPreview.Header each : record.headers()) {
-            last = name.equals(bytes(each.key())) ? bytes(each.value()) : last;
+            last = NAMES.computeIfAbsent(name, UTF_8::encode).equals(bytes(each.key())) ? bytes(each.value()) : last;
         }
         return last;
     }

@@ -74,10 +74,12 @@ public record SearchReport(
      * What the parameters mean, in all steps. Both times are inclusive, and null if none was given.
      *
      * @param partitions how many the search covers
+     * @param topicPartitions how many the topic has
      */
     public record Bounds(
             String topicId,
             int partitions,
+            int topicPartitions,
             @Nullable Long sinceMs,
             @Nullable Long untilMs) {}
 

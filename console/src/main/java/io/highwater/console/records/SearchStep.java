@@ -177,6 +177,7 @@ final class SearchStep {
         return new SearchReport.Bounds(
                 topic.id().toString(),
                 lastPartition() - query.firstPartition() + 1,
+                topic.partitions().size(),
                 wanted.sinceMs() == Long.MIN_VALUE ? null : wanted.sinceMs(),
                 wanted.untilMs() == Long.MAX_VALUE ? null : wanted.untilMs());
     }

@@ -3,6 +3,7 @@ package io.highwater.console.schema;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.BufferUnderflowException;
@@ -20,16 +21,25 @@ import org.apache.avro.LogicalTypes;
 import org.apache.avro.NameValidator;
 import org.apache.avro.Schema;
 import org.apache.kafka.common.utils.internals.ByteUtils;
+import org.jspecify.annotations.Nullable;
 
 /** Writes Avro as JSON while it reads. It makes no objects of the schema's types, so no schema can name a class. */
 final class AvroFormat implements PayloadFormat {
     /** Debezium's type for a decimal column without a fixed scale. */
-    private static final String VARIABLE_DECIMAL = "io.debezium.data.VariableScaleDecimal";
+    static final String VARIABLE_DECIMAL = "io.debezium.data.VariableScaleDecimal";
+
+    /** A look at so many costs as much as a byte of JSON. */
+    private static final int BRANCHES_PER_BYTE = 8;
 
     private final Schema root;
+    private final boolean isOfApicurio;
 
-    /** @param references each after those that it needs */
-    AvroFormat(String text, Iterable<String> references, SchemaSize size) throws IOException {
+    /**
+     * @param references each after those that it needs
+     * @param isOfApicurio whether the registry is that
+     */
+    AvroFormat(String text, Iterable<String> references, SchemaSize size, boolean isOfApicurio) throws IOException {
+        this.isOfApicurio = isOfApicurio;
         // The registry has accepted it, and the reader of a record needs no defaults.
         Schema.Parser parser = new Schema.Parser(NameValidator.NO_VALIDATION).setValidateDefaults(false);
         for (String each : references) {
@@ -54,18 +64,62 @@ final class AvroFormat implements PayloadFormat {
     }
 
     @Override
-    public void write(ByteBuffer frame, ByteBuffer payload, JsonOutput out) throws IOException {
-        if (root.getType() == Schema.Type.BYTES && root.getLogicalType() == null) {
-            out.json.writeBinary(take(payload, payload.remaining())); // Confluent's serializers write no length
+    public void write(Frame frame, JsonOutput out) throws IOException {
+        ByteBuffer payload = frame.payload();
+        if (hasLength(frame)) {
+            write(root, payload.order(ByteOrder.LITTLE_ENDIAN), false, out);
+        } else if (isOfApicurio && beginsWithLength(payload.duplicate())) {
+            throw new UndecodableException("its first byte can be a length, which only some serializers write");
         } else {
-            write(root, payload.order(ByteOrder.LITTLE_ENDIAN), out);
+            writeBytes(root, take(payload, payload.remaining()), out);
         }
     }
 
-    private static void write(Schema schema, ByteBuffer in, JsonOutput out) throws IOException {
+    @Override
+    public Encoded encode(JsonNode value, @Nullable Frame stored) throws IOException {
+        return new Encoded(
+                stored == null ? new byte[0] : null,
+                hasLength(stored) ? AvroEncoding.of(root, value) : AvroEncoding.bytesOf(root, value));
+    }
+
+    @Override
+    public void checkEditable(JsonNode original, Frame stored) throws IOException {
+        if (hasLength(stored) && AvroEncoding.takesOtherBranch(root, original, stored.payload())) {
+            throw new IOException("it has a union whose branches look the same in JSON, and would get another branch."
+                    + " To accept that, remove the stored bytes from the line, and keep its field \"decoded\"");
+        }
+    }
+
+    /** Confluent's serializers write none if the whole schema is bytes, also with a logical type. */
+    private boolean hasLength(@Nullable Frame frame) {
+        return root.getType() != Schema.Type.BYTES || (frame != null && frame.isOfApicurio());
+    }
+
+    private static boolean beginsWithLength(ByteBuffer payload) {
+        try {
+            return ByteUtils.readVarlong(payload) == payload.remaining();
+        } catch (IllegalArgumentException | BufferUnderflowException e) {
+            return false;
+        }
+    }
+
+    /** The fields alone may then not tell which record a value is. */
+    static boolean hasSeveralRecords(Schema union) {
+        int records = 0;
+        for (Schema branch : union.getTypes()) {
+            records += branch.getType() == Schema.Type.RECORD
+                            && !branch.getFullName().equals(VARIABLE_DECIMAL)
+                    ? 1
+                    : 0;
+        }
+        return records > 1;
+    }
+
+    /** @param isNamed whether a record gets its name */
+    private static void write(Schema schema, ByteBuffer in, boolean isNamed, JsonOutput out) throws IOException {
         JsonGenerator json = out.json;
         switch (schema.getType()) {
-            case RECORD -> writeRecord(schema, in, out);
+            case RECORD -> writeRecord(schema, in, isNamed, out);
             case ARRAY -> {
                 json.writeStartArray();
                 writeItems(schema.getElementType(), false, in, out);
@@ -76,7 +130,12 @@ final class AvroFormat implements PayloadFormat {
                 writeItems(schema.getValueType(), true, in, out);
                 json.writeEndObject();
             }
-            case UNION -> write(schema.getTypes().get(ByteUtils.readVarint(in)), in, out);
+            case UNION -> {
+                Schema branch = schema.getTypes().get(ByteUtils.readVarint(in));
+                boolean isRecord = branch.getType() == Schema.Type.RECORD;
+                out.spend(isRecord ? schema.getTypes().size() / BRANCHES_PER_BYTE : 0);
+                write(branch, in, isRecord && hasSeveralRecords(schema), out);
+            }
             case ENUM -> json.writeString(schema.getEnumSymbols().get(ByteUtils.readVarint(in)));
             case STRING -> json.writeString(JsonOutput.text(bytes(in)));
             case BYTES -> writeBytes(schema, bytes(in), out);
@@ -93,16 +152,19 @@ final class AvroFormat implements PayloadFormat {
         }
     }
 
-    private static void writeRecord(Schema schema, ByteBuffer in, JsonOutput out) throws IOException {
+    private static void writeRecord(Schema schema, ByteBuffer in, boolean isNamed, JsonOutput out) throws IOException {
         if (schema.getFullName().equals(VARIABLE_DECIMAL)) {
             int scale = ByteUtils.readVarint(in);
             out.writeDecimal(bytes(in), scale);
             return;
         }
         out.json.writeStartObject();
+        if (isNamed) {
+            out.json.writeStringField(TYPE, schema.getFullName());
+        }
         for (Schema.Field field : schema.getFields()) {
             out.json.writeFieldName(field.name());
-            write(field.schema(), in, out);
+            write(field.schema(), in, false, out);
         }
         out.json.writeEndObject();
     }
@@ -117,7 +179,7 @@ final class AvroFormat implements PayloadFormat {
                 if (hasKeys) {
                     out.json.writeFieldName(JsonOutput.text(bytes(in)));
                 }
-                write(item, in, out);
+                write(item, in, false, out);
             }
         }
     }
@@ -163,7 +225,7 @@ final class AvroFormat implements PayloadFormat {
         }
     }
 
-    private static String logicalName(Schema schema) {
+    static String logicalName(Schema schema) {
         return schema.getLogicalType() == null ? "" : schema.getLogicalType().getName();
     }
 

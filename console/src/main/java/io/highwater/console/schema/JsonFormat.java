@@ -2,15 +2,34 @@ package io.highwater.console.schema;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Objects;
 import org.apache.kafka.common.utils.Utils;
+import org.jspecify.annotations.Nullable;
 
-/** The payload of a JSON Schema is JSON. It is put on one line, and not validated. */
+/** The payload of a JSON Schema is JSON. It is put on one line, and validated only when it is encoded. */
 final class JsonFormat implements PayloadFormat {
+    private final @Nullable JsonValidation validation;
+
+    /** @param validation null if it only decodes */
+    JsonFormat(@Nullable JsonValidation validation) {
+        this.validation = validation;
+    }
+
     @Override
-    public void write(ByteBuffer frame, ByteBuffer payload, JsonOutput out) throws IOException {
+    public Encoded encode(JsonNode value, @Nullable Frame stored) throws IOException {
+        byte[] payload = JsonInput.wellFormed(value.toString()).getBytes(StandardCharsets.UTF_8);
+        Objects.requireNonNull(validation).check(payload);
+        return new Encoded(stored == null ? new byte[0] : null, payload);
+    }
+
+    @Override
+    public void write(Frame frame, JsonOutput out) throws IOException {
+        ByteBuffer payload = frame.payload();
         byte[] bytes = Utils.toArray(payload);
         payload.position(payload.limit());
         try (JsonParser parser = JsonOutput.FACTORY.createParser(JsonOutput.text(bytes))) {

@@ -16,7 +16,6 @@ import java.io.UncheckedIOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.BufferUnderflowException;
-import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /** The JSON of one key or value, with limits on its size and depth. */
@@ -71,10 +70,10 @@ final class JsonOutput {
     }
 
     /** Only once. */
-    byte[] write(PayloadFormat format, ByteBuffer frame, ByteBuffer payload) throws UndecodableException {
+    byte[] write(PayloadFormat format, Frame frame) throws UndecodableException {
         try (json) {
-            format.write(frame, payload, this);
-            if (payload.hasRemaining()) {
+            format.write(frame, this);
+            if (frame.payload().hasRemaining()) {
                 throw new UndecodableException("it has bytes after its end");
             }
             json.flush();

@@ -102,7 +102,8 @@ final class ProtoFiles {
         List<FileDescriptor> imports = new ArrayList<>();
         for (int i = 0; i < given.getDependencyCount(); i++) {
             FileDescriptor found = imported(given.getDependency(i));
-            if (found != null) { // the others have only options, or a name remains unresolved
+            if (found != null
+                    && !imports.contains(found)) { // the others have only options, or a name remains unresolved
                 if (given.getPublicDependencyList().contains(i)) {
                     file.addPublicDependency(imports.size());
                 }
@@ -146,6 +147,6 @@ final class ProtoFiles {
         } else if (name.equals("confluent/meta.proto")) {
             return "confluent-meta.proto";
         }
-        return name.matches("confluent/types?/decimal\\.proto") ? "confluent-decimal.proto" : null;
+        return name.matches("confluent/types?/(decimal|variant)\\.proto") ? "confluent-types.proto" : null;
     }
 }

@@ -8,14 +8,18 @@ import org.apache.kafka.shaded.com.google.protobuf.DescriptorProtos.DescriptorPr
 import org.apache.kafka.shaded.com.google.protobuf.DescriptorProtos.EnumDescriptorProto;
 import org.apache.kafka.shaded.com.google.protobuf.DescriptorProtos.FieldDescriptorProto;
 import org.apache.kafka.shaded.com.google.protobuf.DescriptorProtos.FileDescriptorProto;
+import org.apache.kafka.shaded.com.google.protobuf.Descriptors.Descriptor;
 
 /**
- * Reads of a {@code .proto} text what decoding needs: imports, messages and enums. The registry has checked the text, and
+ * Reads of a {@code .proto} text what decoding and encoding need: imports, messages and enums. The registry has checked the text, and
  * protobuf-java resolves its names.
  */
 final class ProtoParser {
     /** Ends the name of a map's message, which the text does not spell out. */
-    static final String IMPLIED = "_MapEntry";
+    private static final String IMPLIED = "_MapEntry";
+
+    /** Marks the message of a group as a reserved name, which no text can have. Fields refer to it by its own name. */
+    private static final String OF_GROUP = "#group";
 
     private static final int MAX_NESTING = 50;
     private static final Pattern SCALAR =
@@ -30,6 +34,15 @@ final class ProtoParser {
 
     static FileDescriptorProto parse(String text) throws IOException {
         return new ProtoParser(text).file();
+    }
+
+    /** Whether the text has a map or a group in place of the message. */
+    static boolean isImplied(Descriptor type) {
+        return type.getName().endsWith(IMPLIED) || isGroup(type);
+    }
+
+    static boolean isGroup(Descriptor type) {
+        return type.isReservedName(OF_GROUP);
     }
 
     private FileDescriptorProto file() throws IOException {
@@ -48,7 +61,9 @@ final class ProtoParser {
                 file.addDependency(tokens.string());
             } else if (tokens.takeIf("enum")) {
                 file.addEnumType(enumType());
-            } else if (!skips("option", "extend", "service", "edition")) {
+            } else if (tokens.takeIf("extend")) {
+                file.addAllMessageType(groupsOfExtensions());
+            } else if (!tokens.takeIf("export") && !tokens.takeIf("local") && !skips("option", "service", "edition")) {
                 tokens.expect("message");
                 file.addMessageType(message(tokens.take()));
             }
@@ -82,12 +97,28 @@ final class ProtoParser {
                 tokens.skipStatement();
             } else if (tokens.takeIf("optional")) { // like the only field of a oneof, it can be absent
                 message.addField(field(message).setOneofIndex(addOneof(message, "_" + message.getFieldCount())));
-            } else if (!skips("reserved", "extensions", "extend")) {
+            } else if (tokens.takeIf("extend")) {
+                message.addAllNestedType(groupsOfExtensions());
+            } else if (!skips("reserved", "extensions")) {
                 message.addField(field(message));
             }
         }
         nesting--;
         return message.build();
+    }
+
+    /** They count among the messages of their scope. The fields of extensions are read as unknown ones. */
+    private List<DescriptorProto> groupsOfExtensions() throws IOException {
+        DescriptorProto.Builder scope = DescriptorProto.newBuilder();
+        var unusedExtended = tokens.name();
+        tokens.expect("{");
+        while (!tokens.takeIf("}")) {
+            if (!skips()) {
+                var unusedLabel = tokens.takeIf("optional");
+                var unused = field(scope);
+            }
+        }
+        return scope.getNestedTypeList();
     }
 
     private static int addOneof(DescriptorProto.Builder message, String name) {
@@ -97,7 +128,8 @@ final class ProtoParser {
 
     /** @param parent gets the message of a map or a group */
     private FieldDescriptorProto.Builder field(DescriptorProto.Builder parent) throws IOException {
-        boolean isRepeated = !tokens.takeIf("required") && tokens.takeIf("repeated");
+        boolean isRequired = tokens.takeIf("required");
+        boolean isRepeated = !isRequired && tokens.takeIf("repeated");
         String type = tokens.name();
         DescriptorProto.Builder entry = null;
         if (type.equals("map") && tokens.takeIf("<")) {
@@ -110,16 +142,20 @@ final class ProtoParser {
         tokens.expect("=");
         int number = tokens.number();
         tokens.skipOptions();
+        FieldDescriptorProto.Builder field;
         if (entry != null) {
-            type = name + IMPLIED;
-            parent.addNestedType(entry.setName(type));
+            parent.addNestedType(entry.setName(name + IMPLIED));
+            field = field(name + IMPLIED, name, number);
         } else if (type.equals("group") && tokens.peek().equals("{")) {
-            type = name;
-            name = name.toLowerCase(Locale.ROOT);
-            parent.addNestedType(message(type));
+            parent.addNestedType(message(name).toBuilder().addReservedName(OF_GROUP));
+            field = field(name, name.toLowerCase(Locale.ROOT), number).setType(FieldDescriptorProto.Type.TYPE_GROUP);
+        } else {
+            field = field(type, name, number);
         }
-        FieldDescriptorProto.Builder field = field(type, name, number);
-        return isRepeated || entry != null ? field.setLabel(FieldDescriptorProto.Label.LABEL_REPEATED) : field;
+        if (isRepeated || entry != null) {
+            return field.setLabel(FieldDescriptorProto.Label.LABEL_REPEATED);
+        }
+        return isRequired ? field.setLabel(FieldDescriptorProto.Label.LABEL_REQUIRED) : field;
     }
 
     private static FieldDescriptorProto.Builder field(String type, String name, int number) {

@@ -1,17 +1,19 @@
 package io.highwater.console.schema;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.highwater.console.schema.ProtoFields.Value;
 import java.io.IOException;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.utils.Utils;
-import org.apache.kafka.common.utils.internals.ByteUtils;
 import org.apache.kafka.shaded.com.google.protobuf.CodedInputStream;
 import org.apache.kafka.shaded.com.google.protobuf.Descriptors.Descriptor;
 import org.apache.kafka.shaded.com.google.protobuf.Descriptors.FieldDescriptor;
 import org.apache.kafka.shaded.com.google.protobuf.WireFormat;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes Protobuf as JSON, with the names of the schema. A field that is absent has its default, unless it can be told
@@ -19,55 +21,40 @@ import org.apache.kafka.shaded.com.google.protobuf.WireFormat;
  */
 final class ProtobufFormat implements PayloadFormat {
     private final ProtoFiles files;
+    private final ProtoHeads heads;
 
     ProtobufFormat(ProtoFiles files) {
         this.files = files;
+        this.heads = new ProtoHeads(files.main);
     }
 
     @Override
-    public void write(ByteBuffer frame, ByteBuffer payload, JsonOutput out) throws IOException {
-        Descriptor type = indexed(frame, out);
+    public void write(Frame frame, JsonOutput out) throws IOException {
+        Descriptor type = heads.read(frame, out);
+        ByteBuffer payload = frame.payload();
         byte[] bytes = Utils.toArray(payload);
         payload.position(payload.limit());
         writeMessage(type, List.of(new Value(0, 0, bytes, 0, bytes.length)), out, 0);
     }
 
-    /** Reads the path to the message among those of the file. An empty one means the first. */
-    private Descriptor indexed(ByteBuffer frame, JsonOutput out) throws UndecodableException {
-        int count = ByteUtils.readVarint(frame);
-        List<Descriptor> choices = files.main.getMessageTypes();
-        for (int level = 1; ; level++) {
-            int index = count == 0 ? 0 : ByteUtils.readVarint(frame);
-            if (count < 0 || index < 0 || index >= choices.size()) {
-                throw new UndecodableException("its indexes name no message");
-            }
-            out.spend(index); // for the search among the choices
-            Descriptor chosen = chosen(choices, index);
-            if (level >= count) {
-                return chosen;
-            }
-            choices = chosen.getNestedTypes();
-        }
+    @Override
+    public Encoded encode(JsonNode value, @Nullable Frame stored) throws IOException {
+        Descriptor type = heads.of(value);
+        byte[] payload = new ProtoEncoding(files).root(type, value).toByteArray();
+        return new Encoded(stored != null && isFor(type, stored) ? null : heads.indexesOf(type), payload);
     }
 
-    /** Java's serializer counts the messages that the text spells out. The others also count those of maps. */
-    private static Descriptor chosen(List<Descriptor> choices, int index) throws UndecodableException {
-        Descriptor ofOthers = choices.get(index);
-        int left = index;
-        for (Descriptor ofJava : choices) {
-            if (!isImplied(ofJava) && left-- == 0) {
-                if (!isImplied(ofOthers) && !ofJava.equals(ofOthers)) {
-                    throw new UndecodableException(
-                            "its indexes can name two messages, because only some serializers count maps");
-                }
-                return ofJava;
-            }
-        }
-        return ofOthers;
+    @Override
+    public byte[] headLike(Frame other, JsonNode value, byte[] usual) throws IOException {
+        return heads.like(other, heads.of(value), usual);
     }
 
-    private static boolean isImplied(Descriptor type) {
-        return type.getName().endsWith(ProtoParser.IMPLIED);
+    private boolean isFor(Descriptor type, Frame stored) {
+        try {
+            return heads.read(stored, new JsonOutput(0, Integer.MAX_VALUE)).equals(type);
+        } catch (IOException | BufferUnderflowException | IllegalArgumentException e) {
+            return false; // a poison record
+        }
     }
 
     private void writeMessage(Descriptor type, List<Value> pieces, JsonOutput out, int depth) throws IOException {
@@ -79,6 +66,9 @@ final class ProtobufFormat implements PayloadFormat {
             return;
         }
         out.json.writeStartObject();
+        if (depth == 0 && heads.needsName(type)) {
+            out.json.writeStringField(TYPE, type.getFullName());
+        }
         for (FieldDescriptor field : type.getFields()) {
             if (field.hasPresence() && fields.all(field).isEmpty()) {
                 out.spend(1);

@@ -12,9 +12,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Decodes the keys and values of one topic, and tells those with a schema from plain ones. One thread. */
 public final class RecordDecoder {
-    public static final String KEY_HEADER = "__key_schema_id";
-    public static final String VALUE_HEADER = "__value_schema_id";
-
     /** A reader that does not wait asks for at most so many schemas that are not at hand. */
     static final int MAX_LOOKUPS = 64;
 
@@ -25,13 +22,21 @@ public final class RecordDecoder {
             absent("the records name over " + MAX_LOOKUPS + " unknown schemas");
     private static final SchemaRegistry.Found PENDING = absent("the schema registry has not answered yet");
 
+    /** Those of a record. */
+    @FunctionalInterface
+    public interface Headers {
+        /** The value of the last one with this name; null if there is none. */
+        @Nullable
+        ByteBuffer last(String name);
+    }
+
     private final SchemaRegistry registry;
-    private final String keySubject;
-    private final String valueSubject;
+    private final Lookup keySubject;
+    private final Lookup valueSubject;
     private final boolean waits;
     private final long timeMs;
-    private final Set<Object> asked = new HashSet<>();
-    private final Map<Object, CompletableFuture<?>> pending = new HashMap<>();
+    private final Set<Lookup> asked = new HashSet<>();
+    private final Map<Lookup, CompletableFuture<?>> pending = new HashMap<>();
     private long misses;
     private long workBytes;
     private long maxWorkBytes = Long.MAX_VALUE;
@@ -49,54 +54,65 @@ public final class RecordDecoder {
     private RecordDecoder(SchemaRegistry registry, String topic, boolean waits, long ageMs) {
         this.timeMs = registry.timeOfSearch(ageMs);
         this.registry = registry;
-        this.keySubject = topic + "-key";
-        this.valueSubject = topic + "-value";
+        this.keySubject = new Lookup(Lookup.subjectOf(topic, true), null);
+        this.valueSubject = new Lookup(Lookup.subjectOf(topic, false), null);
         this.waits = waits;
     }
 
     /**
-     * Null if the part has no schema. It moves no buffer's position.
+     * Null if the part has no schema, and needs none. It moves no buffer's position.
      *
      * @param other the value of a key, or the key of a value
-     * @param header the value of the last {@link #KEY_HEADER} or {@link #VALUE_HEADER}
      */
     public @Nullable Decoded decode(
-            boolean isKey, @Nullable ByteBuffer part, @Nullable ByteBuffer other, @Nullable ByteBuffer header) {
-        if (part == null) {
-            return null;
+            boolean isKey, @Nullable ByteBuffer part, @Nullable ByteBuffer other, Headers headers) {
+        Frame frame;
+        try {
+            frame = part == null ? null : Frame.of(isKey, part, headers);
+        } catch (UndecodableException e) {
+            return Decoded.failed(e.getMessage());
         }
-        ByteBuffer payload = part.slice();
-        ByteBuffer frame = header == null ? payload : header.slice();
-        SchemaId id = SchemaId.read(frame, header != null);
-        if (id == null) {
-            return header == null ? null : new Decoded(null, (isKey ? KEY_HEADER : VALUE_HEADER) + " has no schema id");
+        if (part == null || frame == null) {
+            // A search shows and finds plain text as it is, and need not wait for the registry.
+            return part != null && waits && hasSubject(isKey)
+                    ? Decoded.failed(
+                            "it has no schema id, although the registry has " + (isKey ? keySubject : valueSubject))
+                    : null;
         }
         // A long from 16,777,216 on begins like an id, and its last three bytes may even fit the schema.
-        boolean isUnlikely = id.number() >= MAX_LIKELY_ID;
-        boolean mayBePlain =
-                header == null && (part.remaining() == Long.BYTES || (isKey && isUnlikely)) && !hasSubject(isKey);
-        if (mayBePlain && (isUnlikely || (other != null && id.equals(SchemaId.read(other.slice(), false))))) {
+        boolean isUnlikely = frame.id().number() >= MAX_LIKELY_ID;
+        boolean isLong = frame.form() == Frame.Form.LONG_PREFIX;
+        boolean mayBePlain = (isLong
+                        || (frame.form() == Frame.Form.PREFIX
+                                && (part.remaining() == Long.BYTES || (isKey && isUnlikely))))
+                && !hasSubject(isKey);
+        if (mayBePlain
+                && !isLong
+                && (isUnlikely || (other != null && frame.id().equals(Frame.number(other.slice()))))) {
             return null;
-        } else if (mayBePlain && hasSubject(!isKey)) {
+        } else if (mayBePlain && (isLong || hasSubject(!isKey))) {
             UndecodableException ofOwn = find(isKey ? keySubject : valueSubject).failure();
-            return ofOwn instanceof UndecodableException.NoAnswer ? new Decoded(null, ofOwn.getMessage()) : null;
+            return ofOwn instanceof UndecodableException.NoAnswer ? Decoded.failed(ofOwn.getMessage()) : null;
         }
         try {
-            return new Decoded(json(id, frame, payload), null);
+            return decoded(isKey, frame);
         } catch (UndecodableException e) {
-            return mayBePlain && !(e instanceof UndecodableException.NoAnswer)
-                    ? null
-                    : new Decoded(null, e.getMessage());
+            return mayBePlain && !(e instanceof UndecodableException.NoAnswer) ? null : Decoded.failed(e.getMessage());
         }
     }
 
     /** Whether a registry is likely to decode this value, which is not a long. */
-    public static boolean seemsToHaveSchema(@Nullable ByteBuffer value, @Nullable ByteBuffer header) {
-        SchemaId id = value == null ? null : SchemaId.read((header == null ? value : header).slice(), header != null);
-        return value != null
-                && id != null
-                && id.number() < MAX_LIKELY_ID
-                && (header != null || value.remaining() != Long.BYTES);
+    public static boolean seemsToHaveSchema(@Nullable ByteBuffer value, Headers headers) {
+        try {
+            Frame frame = value == null ? null : Frame.of(false, value, headers);
+            return value != null
+                    && frame != null
+                    && frame.id().number() < MAX_LIKELY_ID
+                    && frame.form() != Frame.Form.LONG_PREFIX
+                    && (frame.form() != Frame.Form.PREFIX || value.remaining() != Long.BYTES);
+        } catch (UndecodableException e) {
+            return false;
+        }
     }
 
     /** Of a key or value that can be decoded. */
@@ -124,8 +140,9 @@ public final class RecordDecoder {
         return workBytes;
     }
 
-    private byte[] json(SchemaId id, ByteBuffer frame, ByteBuffer payload) throws UndecodableException {
-        SchemaRegistry.Found found = find(id);
+    private Decoded decoded(boolean isKey, Frame frame) throws UndecodableException {
+        SchemaRegistry.Found found = find(new Lookup((isKey ? keySubject : valueSubject).subject(), frame.id()));
+        ByteBuffer payload = frame.payload();
         if (found.failure() != null) {
             throw found.failure();
         } else if (payload.limit() > registry.maxBytes) {
@@ -135,9 +152,10 @@ public final class RecordDecoder {
         }
         JsonOutput out = new JsonOutput(payload.remaining(), registry.maxBytes);
         try {
-            return out.write(Objects.requireNonNull(found.format()), frame, payload);
+            SchemaLoader.Loaded schema = Objects.requireNonNull(found.schema());
+            return new Decoded(out.write(schema.format(), frame), schema.id().text(), null);
         } catch (UndecodableException e) {
-            throw new UndecodableException("by " + id + ", " + e.getMessage());
+            throw new UndecodableException("by " + frame.id() + ", " + e.getMessage());
         } finally {
             workBytes += out.workBytes();
         }
@@ -147,14 +165,14 @@ public final class RecordDecoder {
         return find(ofKeys ? keySubject : valueSubject).failure() == null;
     }
 
-    private SchemaRegistry.Found find(Object key) {
+    private SchemaRegistry.Found find(Lookup key) {
         if (waits) {
             return registry.lookUp(key).join();
         }
         CompletableFuture<SchemaRegistry.Found> known = registry.known(key, timeMs);
         if (known != null && known.isDone() && known.join().failure() == null) {
             return known.join();
-        } else if (key instanceof SchemaId && asked.size() >= MAX_LOOKUPS && !asked.contains(key)) {
+        } else if (key.id() != null && asked.size() >= MAX_LOOKUPS && !asked.contains(key)) {
             return TOO_MANY;
         }
         asked.add(key);
@@ -168,6 +186,6 @@ public final class RecordDecoder {
     }
 
     private static SchemaRegistry.Found absent(String reason) {
-        return new SchemaRegistry.Found(null, new UndecodableException.NoAnswer(reason), 0, 0);
+        return new SchemaRegistry.Found(null, new UndecodableException.NoAnswer(reason), 0);
     }
 }

@@ -1,6 +1,7 @@
 package io.highwater.console.schema;
 
 import io.highwater.controlplane.pem.PemEngineFactory;
+import io.highwater.scheduling.Backoff;
 import io.highwater.scheduling.Clock;
 import io.highwater.scheduling.Timers;
 import io.highwater.text.Phrases;
@@ -9,7 +10,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.URI;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Pattern;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLSocketFactory;
 import org.apache.kafka.common.config.ConfigDef;
@@ -20,10 +23,21 @@ import org.jspecify.annotations.Nullable;
 final class RegistryHttp implements AutoCloseable {
     static final int MAX_ANSWER_BYTES = 1 << 20;
 
-    /** After so many calls in a row that no server has answered, calls fail at once for {@link #REST_MS}. */
+    /** After so many calls in a row that no server has answered or had time for, calls fail at once for {@link #REST_MS}. */
     private static final int MAX_SILENT_CALLS = 3;
 
     private static final long REST_MS = 5_000;
+
+    /** Begins a path of Apicurio's own interface. */
+    static final String OF_APICURIO = "/apis/registry/v3";
+
+    private static final Pattern APICURIO = Pattern.compile("/apis/ccompat/v\\d+$");
+
+    /** For a registry that is busy. */
+    private static final int MAX_RETRIES = 5;
+
+    private static final Backoff BACKOFF = new Backoff(250, 2_000, 0.2);
+    private static final Set<Integer> BUSY = Set.of(408, 429, 500, 502, 503, 504);
 
     /** So soon it uses renewed certificates. */
     private static final long CERTIFICATES_MS = 60_000;
@@ -50,13 +64,37 @@ final class RegistryHttp implements AutoCloseable {
         socketsMs = clock.monotonicMs();
     }
 
-    /** Null if the registry has nothing at this path. */
-    byte @Nullable [] get(String path) throws UndecodableException {
+    boolean isApicurio() {
+        return APICURIO.matcher(settings.servers.getFirst().address()).find();
+    }
+
+    /** Null if the registry has nothing at this path. A busy one is asked again for some seconds. */
+    byte @Nullable [] get(String path) throws IOException {
+        for (int retries = 0; ; retries++) {
+            try {
+                return askEach(path);
+            } catch (Busy e) {
+                if (retries == MAX_RETRIES) {
+                    silentCalls.incrementAndGet();
+                    throw new UndecodableException.NoAnswer(String.valueOf(e.getMessage()));
+                }
+            }
+            try {
+                clock.sleep(BACKOFF.pauseMs(retries));
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new UndecodableException.NoAnswer("the lookup has ended");
+            }
+        }
+    }
+
+    private byte @Nullable [] askEach(String path) throws UndecodableException {
         if (silentCalls.get() >= MAX_SILENT_CALLS && clock.monotonicMs() - lastFailureMs < REST_MS) {
             throw new UndecodableException.NoAnswer(lastFailure);
         }
         String failure = "";
         boolean isSilent = true;
+        boolean isBusy = false;
         int begin = first;
         for (int i = 0; i < settings.servers.size(); i++) {
             int index = (begin + i) % settings.servers.size();
@@ -69,19 +107,25 @@ final class RegistryHttp implements AutoCloseable {
             } catch (IOException | RuntimeException e) {
                 boolean hasAnswered = e instanceof UndecodableException;
                 isSilent &= !hasAnswered;
+                isBusy |= e instanceof Busy;
                 failure = "the schema registry at " + server + " "
                         + (hasAnswered ? e.getMessage() : "does not answer: " + UndecodableException.causeOf(e));
             }
         }
         lastFailure = failure;
         lastFailureMs = clock.monotonicMs();
+        if (isBusy) {
+            throw new Busy(failure);
+        }
         silentCalls.set(isSilent ? silentCalls.get() + 1 : 0);
         throw new UndecodableException.NoAnswer(failure);
     }
 
     private byte @Nullable [] call(RegistrySettings.Server server, String path) throws IOException {
-        var connection =
-                (HttpURLConnection) URI.create(server.address() + path).toURL().openConnection();
+        String base = path.startsWith(OF_APICURIO)
+                ? APICURIO.matcher(server.address()).replaceFirst("")
+                : server.address();
+        var connection = (HttpURLConnection) URI.create(base + path).toURL().openConnection();
         if (connection instanceof HttpsURLConnection secure) {
             secure.setSSLSocketFactory(sockets());
             if ("".equals(settings.ssl.get(SslConfigs.SSL_ENDPOINT_IDENTIFICATION_ALGORITHM_CONFIG))) {
@@ -103,7 +147,8 @@ final class RegistryHttp implements AutoCloseable {
             if (status == HttpURLConnection.HTTP_NOT_FOUND) {
                 return null;
             } else if (status != HttpURLConnection.HTTP_OK) {
-                throw new UndecodableException("answers with status " + status + meaningOf(status));
+                String reason = "answers with status " + status + meaningOf(status);
+                throw BUSY.contains(status) ? new Busy(reason) : new UndecodableException(reason);
             }
             return read(connection.getInputStream());
         } finally {
@@ -152,5 +197,13 @@ final class RegistryHttp implements AutoCloseable {
     @Override
     public void close() {
         timer.shutdownNow();
+    }
+
+    private static final class Busy extends UndecodableException {
+        private static final long serialVersionUID = 1L;
+
+        Busy(String reason) {
+            super(reason);
+        }
     }
 }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.highwater.scheduling.Clock;
 import io.highwater.text.Phrases;
@@ -13,6 +14,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Fetches one schema with all that it refers to, and parses it. One thread, which waits. */
@@ -23,63 +27,133 @@ final class SchemaLoader {
     /** No request begins after this time, which includes the wait for a thread. */
     private static final long MAX_MS = 30_000;
 
-    /** Parsing needs many times the size of a text, so only one thread does it. */
-    private static final Object PARSING = new Object();
+    /** Parsing needs many times the size of a text, and can take seconds. So large ones take turns, and no other waits for them. */
+    private static final int LARGE_BYTES = 64 << 10;
 
+    static final Object PARSING_LARGE = new Object();
+    private static final Pattern CONTEXT = Pattern.compile(":\\.[^:]*:");
     private static final ObjectMapper MAPPER =
             new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+
+    /**
+     * @param id by which Confluent's interface knows it
+     * @param digest of all its texts
+     * @param bytes what it counts among those that are remembered
+     */
+    record Loaded(PayloadFormat format, SchemaId id, UUID digest, int bytes) {}
 
     private record Answer(
             @Nullable String schema,
             @Nullable String schemaType,
-            @Nullable List<Reference> references) {}
+            @Nullable List<Reference> references,
+            @Nullable String subject,
+            long id) {}
 
     private record Reference(String name, String subject, int version) {}
 
     private final RegistryHttp http;
+    private final SchemaRegistry.Use use;
     private final Clock clock;
     private final long deadlineMs;
 
     /** The texts of the references by their names, each after those that it needs. */
     private final Map<String, String> referred = new LinkedHashMap<>();
 
-    private final SchemaSize size = new SchemaSize();
     private int fetchedBytes;
 
-    SchemaLoader(RegistryHttp http, Clock clock) {
+    SchemaLoader(RegistryHttp http, SchemaRegistry.Use use, Clock clock) {
         this.http = http;
+        this.use = use;
         this.clock = clock;
         this.deadlineMs = clock.monotonicMs() + MAX_MS;
     }
 
-    /** What the schema counts among those that are remembered. */
-    int textBytes() {
-        return Math.max(fetchedBytes, size.textBytes());
+    /**
+     * Fails unless the registry has it. Null for a subject, unless it is to be encoded with.
+     *
+     * @param earlier is not parsed again if its texts are the same
+     */
+    @Nullable
+    Loaded load(Lookup lookup, @Nullable Loaded earlier) throws IOException {
+        if (lookup.id() != null) {
+            SchemaId id = usual(lookup.id());
+            return parse(
+                    id,
+                    answer(
+                            id.path() + "?referenceFormat=qualified&subject=" + encoded(lookup.subject()),
+                            id.toString()),
+                    earlier);
+        }
+        String versions = "/subjects/" + encoded(lookup.subject()) + "/versions";
+        JsonNode listed = tree(versions);
+        if (use != SchemaRegistry.Use.ENCODING) {
+            if (listed == null) {
+                throw new UndecodableException.Absent("subject " + Phrases.cut(lookup.subject()));
+            }
+            return null;
+        }
+        // Only the question for the latest version also looks in other contexts.
+        String newest = listed == null || listed.isEmpty()
+                ? "latest"
+                : listed.valueStream().map(JsonNode::asInt).reduce(0, Math::max).toString();
+        Answer answer = answer(
+                versions + "/" + newest + "?referenceFormat=qualified", "subject " + Phrases.cut(lookup.subject()));
+        if (answer.id <= 0) {
+            throw new UndecodableException.NoAnswer("the answer of the schema registry has no id");
+        }
+        return parse(SchemaId.of(answer.id), answer, earlier);
     }
 
-    /** Fails unless the registry has the subject. */
-    void require(String subject) throws IOException {
-        var unused = get("/subjects/" + encoded(subject) + "/versions", "subject " + subject);
+    /** Only Apicurio's own interface knows its global ids. */
+    private SchemaId usual(SchemaId id) throws IOException {
+        if (id.kind() == SchemaId.Kind.USUAL) {
+            return id;
+        }
+        JsonNode found =
+                http.isApicurio() ? tree(RegistryHttp.OF_APICURIO + "/search/versions?globalId=" + id.number()) : null;
+        if (found == null) {
+            throw new UndecodableException("its id " + id.number()
+                    + " is in a form of Apicurio's serializers, which needs the address of Apicurio 3");
+        }
+        long content = found.path("versions").path(0).path("contentId").asLong(0);
+        if (id.kind() == SchemaId.Kind.GLOBAL && content == 0) {
+            throw new UndecodableException.Absent(id.toString());
+        } else if (id.kind() == SchemaId.Kind.EITHER
+                && content != 0
+                && content != id.number()
+                && find(SchemaId.of(id.number()).path()) != null) {
+            throw new UndecodableException("its id " + id.number()
+                    + " of eight bytes names one schema as a global id, and another as a content id");
+        }
+        return SchemaId.of(content == 0 ? id.number() : content);
     }
 
-    PayloadFormat load(SchemaId id) throws IOException {
-        Answer main = answer(id.path(), id.toString());
+    private Loaded parse(SchemaId id, Answer main, @Nullable Loaded earlier) throws IOException {
         String type = Objects.requireNonNullElse(main.schemaType(), "AVRO");
         String text = Objects.requireNonNull(main.schema());
-        if (type.equals("JSON")) {
-            return new JsonFormat();
+        if (!type.equals("JSON") || use == SchemaRegistry.Use.ENCODING) {
+            addReferences(main, "", 1);
         }
-        addReferences(main, 1);
-        synchronized (PARSING) {
-            return switch (type) {
-                case "AVRO" -> new AvroFormat(text, referred.values(), size);
+        UUID digest = UUID.nameUUIDFromBytes((type + id + text + referred).getBytes(UTF_8));
+        if (earlier != null && earlier.digest.equals(digest)) {
+            return earlier;
+        }
+        SchemaSize size = new SchemaSize();
+        synchronized (fetchedBytes > LARGE_BYTES ? PARSING_LARGE : this) {
+            PayloadFormat format = switch (type) {
+                case "AVRO" -> new AvroFormat(text, referred.values(), size, http.isApicurio());
                 case "PROTOBUF" -> new ProtobufFormat(new ProtoFiles(text, referred, size));
+                case "JSON" ->
+                    new JsonFormat(use == SchemaRegistry.Use.ENCODING ? new JsonValidation(text, referred) : null);
                 default -> throw new IOException("its type is not AVRO, PROTOBUF or JSON");
             };
+            return new Loaded(format, id, digest, Math.max(fetchedBytes, size.textBytes()));
         }
     }
 
-    private void addReferences(Answer from, int depth) throws IOException {
+    /** A subject without a context is in that of the schema that refers to it. */
+    private void addReferences(Answer from, String outer, int depth) throws IOException {
+        String context = contextOf(Objects.requireNonNullElse(from.subject(), ""), outer);
         for (Reference each : Objects.requireNonNullElse(from.references(), List.<Reference>of())) {
             if (referred.containsKey(each.name())) {
                 continue;
@@ -87,35 +161,61 @@ final class SchemaLoader {
                 throw new IOException(
                         "it has over " + MAX_REFERENCES + " references, or over " + MAX_DEPTH + " levels of them");
             }
-            Answer found = answer(
-                    "/subjects/" + encoded(each.subject()) + "/versions/" + each.version() + "?deleted=true",
-                    "version " + each.version() + " of the subject " + Phrases.cut(each.subject()));
-            addReferences(found, depth + 1);
+            String subject = contextOf(each.subject(), "").isEmpty() ? context + each.subject() : each.subject();
+            Answer found;
+            try {
+                found = answer(
+                        "/subjects/" + encoded(subject) + "/versions/" + each.version() + "?deleted=true",
+                        "version " + each.version() + " of the subject " + Phrases.cut(subject));
+            } catch (UndecodableException.Absent e) { // the schema itself is there
+                throw new UndecodableException(String.valueOf(e.getMessage()));
+            }
+            addReferences(found, contextOf(subject, ""), depth + 1);
             referred.put(each.name(), Objects.requireNonNull(found.schema()));
         }
     }
 
+    private static String contextOf(String subject, String otherwise) {
+        Matcher context = CONTEXT.matcher(subject);
+        return context.lookingAt() ? context.group() : otherwise;
+    }
+
     private Answer answer(String path, String what) throws IOException {
+        JsonNode found = tree(path);
+        if (found == null) {
+            throw new UndecodableException.Absent(what);
+        }
         try {
-            Answer answer = MAPPER.readValue(get(path, what), Answer.class);
+            Answer answer = MAPPER.treeToValue(found, Answer.class);
             if (answer != null && answer.schema() != null) {
                 return answer;
             }
         } catch (JsonProcessingException e) {
             // Its message quotes the answer, which may repeat the login.
         }
-        throw new UndecodableException.NoAnswer("the answer of the schema registry has no schema");
+        throw noSchema();
     }
 
-    private byte[] get(String path, String what) throws IOException {
+    /** Null if the registry has nothing there. */
+    private @Nullable JsonNode tree(String path) throws IOException {
+        byte[] body = find(path);
+        try {
+            return body == null ? null : MAPPER.readTree(body);
+        } catch (JsonProcessingException e) {
+            throw noSchema();
+        }
+    }
+
+    private static UndecodableException noSchema() {
+        return new UndecodableException.NoAnswer("the answer of the schema registry has no schema");
+    }
+
+    private byte @Nullable [] find(String path) throws IOException {
         if (clock.monotonicMs() > deadlineMs) {
             throw new UndecodableException.NoAnswer("the schema registry needs over " + Phrases.duration(MAX_MS));
         }
         byte[] body = http.get(path);
-        if (body == null) {
-            throw new UndecodableException("the schema registry has no " + what);
-        }
-        fetchedBytes += body.length;
+        fetchedBytes += body == null ? 0 : body.length;
         if (fetchedBytes > RegistryHttp.MAX_ANSWER_BYTES) {
             throw new IOException("with its references it has over " + Phrases.size(RegistryHttp.MAX_ANSWER_BYTES));
         }

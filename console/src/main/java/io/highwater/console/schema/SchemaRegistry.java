@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Looks schemas up on threads of its own, and remembers the results. Only time removes a schema, so a reader that comes
- * back for one finds it, or the reason why there is none. Any thread; nothing here waits.
+ * back for one finds it, or the reason why there is none. While the registry does not answer, it keeps what it knows. Any thread; nothing here waits.
  */
 public final class SchemaRegistry implements AutoCloseable {
     /** A registry that was reset gives its ids to other schemas. */
@@ -29,25 +29,38 @@ public final class SchemaRegistry implements AutoCloseable {
     private static final int MAX_FAILURES = 1_000;
     private static final int MIN_SCHEMA_BYTES = 1_024;
 
-    /** What a lookup has found. A subject that exists has neither a format nor a failure. */
-    record Found(@Nullable PayloadFormat format, @Nullable UndecodableException failure, int bytes, long expiryMs) {}
+    /** What the schemas are for. */
+    public enum Use {
+        DECODING,
+        ENCODING
+    }
+
+    /** What a lookup has found. A subject that exists may have neither a schema nor a failure. */
+    record Found(
+            SchemaLoader.@Nullable Loaded schema, @Nullable UndecodableException failure, long expiryMs) {
+        int bytes() {
+            return failure != null ? 0 : Math.max(MIN_SCHEMA_BYTES, schema == null ? 0 : schema.bytes());
+        }
+    }
 
     /** Of all remembered schemas as text, of one part, and of its JSON. */
     final int maxBytes;
 
     private final RegistryHttp http;
+    private final Use use;
     private final Clock clock;
     private final ThreadPool threads = new ThreadPool("highwater-schemas", THREADS, MAX_QUEUED);
 
-    /** By {@link SchemaId} or the name of a subject, the oldest first. */
-    private final Map<Object, CompletableFuture<Found>> lookups = new LinkedHashMap<>();
+    /** The oldest first. */
+    private final Map<Lookup, CompletableFuture<Found>> lookups = new LinkedHashMap<>();
 
     /**
      * Calls nothing yet.
      *
      * @throws KafkaException if the files for TLS cannot be used
      */
-    public SchemaRegistry(RegistrySettings settings, int maxBytes, Clock clock) {
+    public SchemaRegistry(RegistrySettings settings, Use use, int maxBytes, Clock clock) {
+        this.use = use;
         this.http = new RegistryHttp(settings, clock);
         this.maxBytes = maxBytes;
         this.clock = clock;
@@ -61,22 +74,27 @@ public final class SchemaRegistry implements AutoCloseable {
         return clock.monotonicMs() - Math.max(0, ageMs) % SCHEMA_MS;
     }
 
+    boolean isApicurio() {
+        return http.isApicurio();
+    }
+
     /** The lookup that is running, or had not expired at that time; otherwise null. */
-    synchronized @Nullable CompletableFuture<Found> known(Object key, long atMs) {
+    synchronized @Nullable CompletableFuture<Found> known(Lookup key, long atMs) {
         CompletableFuture<Found> lookup = lookups.get(key);
         return lookup == null || hasExpired(lookup, atMs) ? null : lookup;
     }
 
     /** The same, or a new one. It does not fail. */
-    synchronized CompletableFuture<Found> lookUp(Object key) {
+    synchronized CompletableFuture<Found> lookUp(Lookup key) {
         CompletableFuture<Found> known = known(key, clock.monotonicMs());
         if (known != null) {
             return known;
         }
         CompletableFuture<Found> lookup = new CompletableFuture<>();
-        SchemaLoader loader = new SchemaLoader(http, clock);
+        SchemaLoader loader = new SchemaLoader(http, use, clock);
+        Found earlier = lookups.containsKey(key) ? lookups.get(key).join() : null;
         try {
-            threads.execute(() -> remember(lookup, load(key, loader)));
+            threads.execute(() -> remember(lookup, load(key, loader, earlier)));
             lookups.remove(key);
             lookups.put(key, lookup);
         } catch (RejectedExecutionException e) {
@@ -86,19 +104,16 @@ public final class SchemaRegistry implements AutoCloseable {
         return lookup;
     }
 
-    private Found load(Object key, SchemaLoader loader) {
+    private Found load(Lookup key, SchemaLoader loader, @Nullable Found earlier) {
         long startMs = clock.monotonicMs();
         try {
-            PayloadFormat format = null;
-            if (key instanceof SchemaId id) {
-                format = loader.load(id);
-            } else {
-                loader.require(key.toString());
-            }
             return new Found(
-                    format, null, Math.max(MIN_SCHEMA_BYTES, loader.textBytes()), clock.monotonicMs() + SCHEMA_MS);
+                    loader.load(key, earlier == null ? null : earlier.schema), null, clock.monotonicMs() + SCHEMA_MS);
         } catch (UndecodableException e) {
-            return failed(e, clock.monotonicMs() - startMs);
+            Found failure = failed(e, clock.monotonicMs() - startMs);
+            return e instanceof UndecodableException.NoAnswer && earlier != null && earlier.failure == null
+                    ? new Found(earlier.schema, null, failure.expiryMs)
+                    : failure;
         } catch (IOException | RuntimeException | StackOverflowError e) {
             String reason =
                     e instanceof StackOverflowError ? "it is nested too deeply" : UndecodableException.causeOf(e);
@@ -108,9 +123,12 @@ public final class SchemaRegistry implements AutoCloseable {
 
     private synchronized void remember(CompletableFuture<Found> lookup, Found found) {
         long nowMs = clock.monotonicMs();
-        long keptFromMs = usedBytes() + found.bytes() <= maxBytes ? nowMs - SCHEMA_MS : nowMs;
-        lookups.values().removeIf(each -> hasExpired(each, keptFromMs));
-        List<Object> failures = lookups.entrySet().stream()
+        boolean isFull = usedBytes() + found.bytes() > maxBytes;
+        lookups.values()
+                .removeIf(each -> isFull
+                        ? hasExpired(each, nowMs)
+                        : hasExpired(each, nowMs - SCHEMA_MS) && each.join().failure != null);
+        List<Lookup> failures = lookups.entrySet().stream()
                 .filter(each ->
                         each.getValue().isDone() && each.getValue().join().failure() != null)
                 .map(Map.Entry::getKey)
@@ -134,7 +152,7 @@ public final class SchemaRegistry implements AutoCloseable {
     }
 
     private Found failed(UndecodableException failure, long tookMs) {
-        return new Found(null, failure, 0, clock.monotonicMs() + FAILURE_MS + FAILURE_FACTOR * tookMs);
+        return new Found(null, failure, clock.monotonicMs() + FAILURE_MS + FAILURE_FACTOR * tookMs);
     }
 
     private static boolean hasExpired(CompletableFuture<Found> lookup, long atMs) {

@@ -33,4 +33,13 @@ class UndecodableException extends IOException {
             super(reason);
         }
     }
+
+    /** The registry has said that it does not have it. */
+    static final class Absent extends UndecodableException {
+        private static final long serialVersionUID = 1L;
+
+        Absent(String what) {
+            super("the schema registry has no " + what);
+        }
+    }
 }

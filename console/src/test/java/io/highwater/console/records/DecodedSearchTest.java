@@ -29,8 +29,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class DecodedSearchTest {
     private final StandInRegistry server = new StandInRegistry();
-    private final SchemaRegistry registry =
-            new SchemaRegistry(new RegistrySettings("", Map.of("url", server.url())), 2 << 20, Clock.SYSTEM);
+    private final SchemaRegistry registry = new SchemaRegistry(
+            new RegistrySettings("", Map.of("url", server.url())), SchemaRegistry.Use.DECODING, 2 << 20, Clock.SYSTEM);
     private final MemoryLeaders leaders = new MemoryLeaders();
     private final List<ShownRecord> found = new ArrayList<>();
     private long undecoded;
@@ -77,7 +77,7 @@ class DecodedSearchTest {
     void aMatchIsFoundInEachFormAndBeyondThePreview() {
         server.register(2, "l", "AVRO", "{'type':'array','items':'long'}");
         Header[] headers = new Header[20];
-        Arrays.setAll(headers, i -> new RecordHeader(i < 19 ? "h" : RecordDecoder.VALUE_HEADER, framed(2, "")));
+        Arrays.setAll(headers, i -> new RecordHeader(i < 19 ? "h" : "__value_schema_id", framed(2, "")));
         byte[] numbers = HexFormat.of().parseHex("c29a0c" + "00".repeat(100_000) + "ce4900");
         leaders.addPartition().append(CompressionType.GZIP, new SimpleRecord(0, framed(1, "54"), numbers, headers));
 

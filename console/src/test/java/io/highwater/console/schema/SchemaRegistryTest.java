@@ -45,6 +45,11 @@ class SchemaRegistryTest {
         public long monotonicMs() {
             return skippedMs.addAndGet(stepMs);
         }
+
+        @Override
+        public void sleep(long ms) {
+            skippedMs.addAndGet(ms);
+        }
     };
 
     @AfterEach
@@ -70,9 +75,48 @@ class SchemaRegistryTest {
         assertThat(value(decoder, 1)).isEqualTo("false");
     }
 
+    @ParameterizedTest
+    @CsvSource({"429, 5, true", "503, 1, true", "429, 6, false", "401, 1, false"})
+    void aBusyRegistryIsAskedAgain(int status, int times, boolean isDecoded) {
+        server.on(
+                FIRST,
+                exchange -> reply(
+                        exchange,
+                        server.requests().size() > times ? 200 : status,
+                        StandInRegistry.answer("AVRO", "'int'")));
+
+        assertThat(value(decoder(server.url(), Map.of()), 1))
+                .contains(isDecoded ? "0" : "status " + status)
+                .hasSizeLessThan(isDecoded ? 2 : 200);
+    }
+
+    @Test
+    void aKnownSchemaOutlivesAnOutageOfAnyLength() {
+        RecordDecoder decoder = decoder(server.url(), Map.of());
+        server.register(1, "s", "AVRO", "'int'");
+        assertThat(value(decoder, 1)).isEqualTo("0");
+        server.close();
+
+        for (int hour = 0; hour < 3; hour++) {
+            skippedMs.addAndGet(3_600_000);
+            assertThat(value(decoder, 2)).contains("does not answer");
+            assertThat(value(decoder, 1)).isEqualTo("0");
+        }
+    }
+
+    @Test
+    void aLargeSchemaThatIsBeingParsedHoldsUpNoSmallOne() {
+        server.register(1, "s", "AVRO", "'int'");
+
+        synchronized (SchemaLoader.PARSING_LARGE) {
+            assertThat(value(decoder(server.url(), Map.of()), 1)).isEqualTo("0");
+        }
+    }
+
     @Test
     void aSlowSearchMissesNoResultThatItHasAskedFor() {
-        SchemaRegistry registry = new SchemaRegistry(RegistrySettings.ofClient(Map.of(), server.url()), 1 << 20, clock);
+        SchemaRegistry registry = new SchemaRegistry(
+                RegistrySettings.ofClient(Map.of(), server.url()), SchemaRegistry.Use.DECODING, 1 << 20, clock);
         opened.add(registry);
         assertThat(value(new RecordDecoder(registry, "t"), 1)).contains("has no schema");
         server.register(1, "s", "AVRO", "'int'");
@@ -225,12 +269,14 @@ class SchemaRegistryTest {
     }
 
     private RecordDecoder decoder(String url, Map<String, String> settings) {
-        SchemaRegistry registry = new SchemaRegistry(RegistrySettings.ofClient(settings, url), 2 << 20, clock);
+        SchemaRegistry registry = new SchemaRegistry(
+                RegistrySettings.ofClient(settings, url), SchemaRegistry.Use.DECODING, 2 << 20, clock);
         opened.add(registry);
         return new RecordDecoder(registry, "t");
     }
 
     private static String value(RecordDecoder decoder, int id) {
-        return RecordDecoderTest.text(decoder.decode(false, ByteBuffer.wrap(framed(id, "00")), null, null));
+        return RecordDecoderTest.text(
+                decoder.decode(false, ByteBuffer.wrap(framed(id, "00")), null, RecordDecoderTest.NO_HEADERS));
     }
 }

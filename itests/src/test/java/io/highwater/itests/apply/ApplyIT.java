@@ -83,21 +83,21 @@ class ApplyIT {
     void whatAnEntryLeavesOutStaysAndItsSettingsAreTheWholeList() throws Exception {
         succeed(
                 "topics: {a: {partitions: 2, settings: {flush.ms: 5, segment.ms: 7}}, b: {settings: {flush.ms: 5}}, c: {}}");
-        String file = "topics: {a: {settings: {flush.ms: 6}}, b: {}}";
+        String file = "topics: {a: {settings: {flush.ms: 4}}, b: {}}";
 
         CommandRun dryRun = apply("root", file, "--dry-run");
 
         assertThat(dryRun.exitCode()).isEqualTo(3);
         assertThat(dryRun.out().lines())
                 .containsExactly(
-                        "~ topic a: flush.ms 5 -> 6",
+                        "~ topic a: flush.ms 5 -> 4",
                         "~ topic a: segment.ms 7 -> default (604800000)",
-                        "Beyond the file, the cluster has and keeps 1 topic (c).",
+                        "The cluster also has 1 topic (c), which this run does not own.",
                         "2 differences. Nothing was changed.");
         assertThat(succeed(file)).contains("Made 2 changes.");
         assertThat(apply("root", file, "--dry-run").exitCode()).isZero();
         assertThat(export())
-                .contains("partitions: 2", "flush.ms: 6", "flush.ms: 5", "  c:")
+                .contains("partitions: 2", "flush.ms: 4", "flush.ms: 5", "  c:")
                 .doesNotContain("segment");
     }
 
@@ -128,11 +128,11 @@ class ApplyIT {
                         "has 9 mistakes",
                         ":5: unknown setting \"retention.m\"; did you mean retention.ms?",
                         ":6: segment.ms",
-                        ":7: the cluster refuses wide",
+                        ":7: the cluster refuses the topic wide",
                         ":9: old has 2 partitions",
                         "too few brokers for 4 replicas",
-                        ":10: the cluster refuses o_k",
-                        ":11: the cluster refuses huge",
+                        ":10: the cluster refuses the topic o_k",
+                        ":11: the cluster refuses the topic huge",
                         ":12: the host \"10.0.0.0/99\" cannot be used",
                         ":13: the cluster refuses this");
         assertThat(export()).isEqualTo(before);
@@ -169,7 +169,7 @@ class ApplyIT {
 
     @Test
     void newAclsDoNotLockTheRunOutAndAMissingRightChangesNothing() throws Exception {
-        CommandRun locking = apply("ci", """
+        String locking = """
                 acls:
                   - {principal: "User:other", cluster: kafka-cluster, allow: all}
                   - {principal: "User:ci", cluster: kafka-cluster, allow: [describe, describe-configs]}
@@ -177,8 +177,9 @@ class ApplyIT {
                   - {principal: "User:ci", topic: shown, allow: [describe, describe-configs]}
                 topics: {secret: {}, shown: {}}
                 quotas: [{user: other, request_percentage: 50}]
-                """);
-        assertThat(locking).matches(run -> run.exitCode() == 0);
+                """;
+        assertThat(apply("ci", locking).err()).contains("User:ci loses alter on the cluster, and runs this command");
+        assertThat(apply("ci", locking, "--allow-locking-out", "User:ci")).matches(run -> run.exitCode() == 0);
         String before = export();
         assertThat(before).contains("topic: secret", "request_percentage: 50");
 
@@ -219,7 +220,10 @@ class ApplyIT {
         assertThat(cluster.state("t", 0).inSyncReplicas()).hasSize(3);
 
         int leader = cluster.leaderOf("t", 0).id();
-        succeed("topics: {t: {replication.factor: 1, settings: {}}}");
+        String narrow = "topics: {t: {replication.factor: 1, settings: {}}}";
+        assertThat(apply("root", narrow).err())
+                .contains("keeps fewer copies of its records, needs", "with fewer copies, needs");
+        succeed(narrow, "--allow-dropping-records");
         assertThat(cluster.state("t", 0).assignedReplicas()).containsExactly(leader);
         assertThat(Clients.readAll(cluster.bootstrapServers(), "t", client("root")))
                 .hasSize(9);
@@ -229,9 +233,10 @@ class ApplyIT {
     void aTopicWithFewerReplicasThanItsMinimumIsCreatedAndTakesWritesWhileItGetsMore() throws Exception {
         String file = "topics: {t: {partitions: 1, replication.factor: %d, settings: {min.insync.replicas: 2}}}";
         succeed(file.formatted(1));
+        throttle("1024");
+        cluster.awaitSameMetadata();
         String before = export();
         write(8);
-        throttle("1024");
 
         String wider = "topics: {t: {replication.factor: 3}}";
         succeed(wider, "--no-wait");
@@ -243,7 +248,7 @@ class ApplyIT {
         assertThat(meanwhile.out()).contains("still being changed", "No other differences.");
         assertThat(meanwhile.exitCode()).isEqualTo(3);
 
-        succeed(before);
+        succeed(before, "--allow-dropping-records");
         awaitMoves(0);
         awaitMinimum("2");
         assertThat(export()).isEqualTo(before);
@@ -251,7 +256,10 @@ class ApplyIT {
         succeed(wider, "--no-wait");
         awaitMoves(1);
         throttle("100000000");
-        awaitMoves(0);
+        // The balancer can pause between two moves.
+        await().atMost(Duration.ofSeconds(60))
+                .until(() -> apply("root", wider, "--dry-run").exitCode() == 0);
+        cluster.awaitSameMetadata();
         awaitMinimum("2");
         assertThat(cluster.state("t", 0).inSyncReplicas()).hasSize(3);
         assertThat(apply("root", before).err()).contains("factor of 1, below its min.insync.replicas of 2");

@@ -14,13 +14,16 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
@@ -165,14 +168,78 @@ class ExportIT {
 
         String file = export();
 
-        assertThat(file).contains("settings: {}", "retention.ms: 1234").doesNotContain("throttled", "-1");
+        assertThat(file.substring(file.indexOf("topics:")))
+                .contains("settings: {}", "retention.ms: 1234")
+                .doesNotContain("throttled", "-1");
         assertChangesNothing(file);
+    }
+
+    @Test
+    void aRuleThatCanMatchNothingIsLeftOutWithANoteAndThenIsSurplus() throws Exception {
+        admin.createAcls(List.of(new AclBinding(
+                        new ResourcePattern(ResourceType.TOPIC, "hr.*", PatternType.LITERAL),
+                        new AccessControlEntry("User:a", "*", AclOperation.READ, AclPermissionType.DENY))))
+                .all()
+                .get();
+        cluster.awaitSameMetadata();
+
+        CommandRun run = CommandRun.of("export", "--bootstrap-server", cluster.bootstrapServers());
+
+        assertThat(run.err()).contains("leaves out the ACL for User:a", "pattern: prefixed");
+        assertThat(apply(run.out()))
+                .matches(applied -> applied.exitCode() == 3 && applied.out().contains("- ACL for User:a"));
+    }
+
+    @Test
+    void aRebuiltClusterKeepsRecordsAsLongAndHasTheGroupsSettings() throws Exception {
+        try (var old = HighwaterTestCluster.builder()
+                        .config("log.retention.hours", "-1")
+                        .config("log.cleanup.policy", "compact")
+                        .topic("ledger", 1)
+                        .start();
+                var rebuilt = HighwaterTestCluster.builder()
+                        .config("log.retention.bytes", "5")
+                        .start()) {
+            Path file = Files.writeString(
+                    directory.resolve("f.yaml"), "groups: {g: {settings: {share.auto.offset.reset: earliest}}}");
+            assertThat(CommandRun.of("apply", file.toString(), "--bootstrap-server", old.bootstrapServers())
+                            .exitCode())
+                    .isZero();
+            String exported = CommandRun.of("export", "--bootstrap-server", old.bootstrapServers())
+                    .out();
+            Files.writeString(file, exported);
+
+            assertThat(CommandRun.of("apply", file.toString(), "--bootstrap-server", rebuilt.bootstrapServers()))
+                    .matches(run -> run.exitCode() == 0);
+
+            var topic = new ConfigResource(ConfigResource.Type.TOPIC, "ledger");
+            Config settings = Clients.admin(rebuilt)
+                    .describeConfigs(List.of(topic))
+                    .all()
+                    .get()
+                    .get(topic);
+            assertThat(Stream.of("retention.ms", "retention.bytes", "cleanup.policy")
+                            .map(name -> settings.get(name).value()))
+                    .containsExactly("-1", "-1", "compact");
+            assertThat(CommandRun.of("export", "--bootstrap-server", rebuilt.bootstrapServers())
+                            .out())
+                    .contains("share.auto.offset.reset: earliest")
+                    .isEqualTo(exported);
+            Files.writeString(file, exported.replace("log.retention.ms: -1", "log.retention.ms: 1000"));
+            assertThat(CommandRun.of("apply", file.toString(), "--bootstrap-server", rebuilt.bootstrapServers())
+                            .err())
+                    .contains("deletes records sooner, needs");
+            Files.writeString(file, "cluster: {id: other}");
+            assertThat(CommandRun.of("apply", file.toString(), "--bootstrap-server", rebuilt.bootstrapServers())
+                            .err())
+                    .contains(":1: this is for the cluster other");
+        }
     }
 
     private String assertRoundTrip() throws Exception {
         String file = export();
         empty();
-        assertThat(export()).contains("topics: {}").hasLineCount(3);
+        assertThat(export()).endsWith("topics: {}\n# end\n");
         assertThat(apply(file)).matches(run -> run.exitCode() == 0);
         assertThat(export()).isEqualTo(file);
         assertChangesNothing(file);
@@ -206,12 +273,20 @@ class ExportIT {
             acls.add(new AclBinding(
                     new ResourcePattern(
                             type,
-                            type == ResourceType.CLUSTER ? "kafka-cluster" : text(random),
+                            type == ResourceType.CLUSTER
+                                    ? "kafka-cluster"
+                                    : type == ResourceType.TOPIC ? any(random, TOPICS) : text(random),
                             any(random, List.of(PatternType.LITERAL, PatternType.PREFIXED))),
                     new AccessControlEntry(
                             any(random, List.of("User:", "Group:")) + text(random),
-                            any(random, List.of("*", "::1", "127.0.0.1", "127.0.0.0/8", "0:0:0:0:0:0:0:1")),
-                            AclOperation.fromCode((byte) random.nextInt(2, 16)),
+                            any(random, List.of("*", "127.0.0.1", "127.0.0.0/8", "0:0:0:0:0:0:0:1")),
+                            any(
+                                    random,
+                                    List.of(
+                                            AclOperation.ALL,
+                                            type == ResourceType.USER
+                                                    ? AclOperation.CREATE_TOKENS
+                                                    : AclOperation.DESCRIBE)),
                             any(random, List.of(AclPermissionType.ALLOW, AclPermissionType.DENY)))));
             Map<String, String> names = new HashMap<>();
             List<String> types = any(
@@ -235,7 +310,10 @@ class ExportIT {
     }
 
     private static String text(Random random) {
-        return any(random, TEXTS) + (random.nextBoolean() ? "" : any(random, TEXTS));
+        String text = any(random, TEXTS) + (random.nextBoolean() ? "" : any(random, TEXTS));
+        return text.equals(text.strip()) && !text.matches("\\*|<default>")
+                ? text
+                : "a" + text + "z"; // or it could match nothing
     }
 
     private static <T> T any(Random random, List<T> items) {

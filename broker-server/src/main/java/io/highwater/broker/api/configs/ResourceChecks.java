@@ -5,6 +5,7 @@ import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.DynamicSettings;
 import io.highwater.broker.config.LiveConfig;
 import io.highwater.broker.config.SettingTable;
+import io.highwater.controlplane.MoveSettings;
 import io.highwater.controlplane.access.Access;
 import io.highwater.wire.api.ListenerRole;
 import java.util.HashMap;
@@ -79,8 +80,11 @@ final class ResourceChecks {
                 .filter(name -> name.startsWith(DynamicSettings.OF_BALANCER))
                 .toList();
         if (!ofBalancer.isEmpty()) {
-            // The balancer writes to the controller directly, which checks its rights.
-            if (role == ListenerRole.CONTROLLER && ofBalancer.size() == named.size()) {
+            // The balancer writes to the controller directly, and apply notes what it removes. The controller checks
+            // their rights.
+            boolean mayWrite = role == ListenerRole.CONTROLLER
+                    || ofBalancer.stream().allMatch(name -> name.startsWith(MoveSettings.PREPARED));
+            if (mayWrite && ofBalancer.size() == named.size()) {
                 return;
             }
             throw new RefusedException(
