@@ -587,6 +587,20 @@ tests:
         exp_samples:
           - {labels: 'ALERTS{alertname="ConsumerLagLarge",alertstate="firing",job="hw",consumergroup="readers",topic="orders",severity="info"}', value: 1}
 
+  - name: lags are missing, and a scrape is filtered
+    interval: 15s
+    input_series:
+      - {series: 'highwater_consumergroup_unknown_lags{job="hw",instance="b1"}', values: '2x100'}
+      - {series: 'highwater_consumergroup_unknown_lags{job="hw",instance="b2"}', values: '1x8 0x92'}
+      - {series: 'highwater_scrape_filtered{job="hw",instance="b1"}', values: '0x100'}
+      - {series: 'highwater_scrape_filtered{job="hw",instance="b2"}', values: '1x100'}
+    promql_expr_test:
+      - expr: ALERTS{alertname=~"ConsumerLagMissing|ScrapeFiltered",alertstate="firing"}
+        eval_time: 11m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="ConsumerLagMissing",alertstate="firing",job="hw",instance="b1",severity="warning"}', value: 1}
+          - {labels: 'ALERTS{alertname="ScrapeFiltered",alertstate="firing",job="hw",instance="b2",severity="warning"}', value: 1}
+
   - name: a topic that had records has none; one that never had is not told
     interval: 15s
     input_series:

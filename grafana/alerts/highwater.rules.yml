@@ -275,6 +275,22 @@ groups:
           summary: "Group {{ $labels.consumergroup }} is {{ $value | humanize }} records behind in {{ $labels.topic }}"
           description: "Set the limit to what is usual for your groups."
           runbook: "As ConsumerLagGrowing. Delete groups that are no longer used: kafka-consumer-groups --delete."
+      - alert: ConsumerLagMissing
+        expr: sum by (job, instance) (highwater_consumergroup_unknown_lags) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} does not know the lag of some of its groups"
+          description: "Those lags and their sums have no series, so the other alerts on lags cannot fire for them."
+          runbook: "Run highwater why. A partition may have no leader, or the coordinator may be loading. With ACLs, the brokers need Read on all topics."
+      - alert: ScrapeFiltered
+        expr: max by (job, instance) (highwater_scrape_filtered) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The scrape of {{ $labels.instance }} lacks series that its user may not see"
+          description: "Dashboards and alerts do not cover those topics, groups or clients."
+          runbook: "Let Prometheus use the token of highwater.http.metrics.token.file. Or give its user Describe and DescribeConfigs on the cluster and on all topics, and Describe on all groups."
       - alert: DeadLettersLost
         # increase() misses a counter that is above zero at its first scrape. The comparison alone would forget a loss at a restart.
         expr: sum by (job, instance) (increase(highwater_share_dead_letters_total{result="lost"}[1h]) > 0 or (highwater_share_dead_letters_total{result="lost"} > 0 unless highwater_share_dead_letters_total{result="lost"} == last_over_time(highwater_share_dead_letters_total{result="lost"}[1d] offset 1h)))

@@ -5,7 +5,7 @@ const TIMEOUT_MS = 35_000;
 
 /**
  * Coverage, which each answer has.
- * @typedef {{complete: boolean, wallMs: number, gaps: string[]}} Coverage
+ * @typedef {{complete: boolean, wallMs: number, gaps: string[], filtered?: boolean}} Coverage
  */
 
 /**
@@ -13,7 +13,7 @@ const TIMEOUT_MS = 35_000;
  * @typedef {{text: string, bytes: number, cut: boolean, binary: boolean, note: string, base64: string} | null} Part
  * @typedef {{in: 'KEY' | 'VALUE' | 'HEADER', header: number | null, before: string, text: string, after: string}} Match
  * @typedef {{partition: number, offset: number, timestamp: number, transactional: boolean,
- *   transaction: 'COMMITTED' | 'ABORTED' | 'OPEN' | null, key: Part, value: Part, decodedKey?: Decoded, decodedValue?: Decoded,
+ *   transaction: 'COMMITTED' | 'ABORTED' | 'OPEN' | null, key: Part, value: Part, decodedKey?: Decoded, decodedValue?: Decoded, decodedField?: string,
  *   headers: {key: Part, value: Part}[], headerCount: number, cut: boolean, match?: Match}} Shown
  * @typedef {{text?: string, cut: boolean, error?: string}} Decoded
  * @typedef {{records: number, reason: string, text: string}} Undecoded

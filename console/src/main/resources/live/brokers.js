@@ -87,11 +87,12 @@ export class Brokers {
     const running = report.brokers.filter((broker) => broker.state === 'RUNNING').length;
     const isStale = report.controller < 0;
     // Only a controller can tell a slow broker from a dead one.
-    const isUnsure = isStale && report.brokers.some((broker) => broker.late);
+    const isUnread = report.metadataOffset < 0;
+    const isUnsure = isUnread || (isStale && report.brokers.some((broker) => broker.late));
     figure('sum-brokers', isUnsure ? 'not known' : `${running} of ${report.brokers.length}`, isUnsure || running < report.brokers.length);
     const isBroker = report.brokers.some((broker) => broker.id === report.controller);
     figure('sum-controller', isStale ? 'none' : `${isBroker ? 'broker' : 'node'} ${report.controller}`, isStale);
-    figure('sum-partitions', total('partitions').toLocaleString('en'), false);
+    figure('sum-partitions', isUnread ? 'not known' : total('partitions').toLocaleString('en'), isUnread);
     // Without a controller, nobody records that a leader or a replica has gone.
     figure('sum-under', isStale ? 'not known' : total('underReplicated').toLocaleString('en'), isStale || (total('underReplicated') > 0 && 'warning'));
     // A topic with one replica is always at its minimum, which is no news.

@@ -22,6 +22,9 @@ export function showCoverage(element, coverages, failure = null) {
     state = 'old';
     sentences.unshift(`This is from ${time(Math.min(...known.map((each) => each.wallMs)))}: ${failure.message}.`);
   }
+  if (known.some((each) => each.filtered)) {
+    sentences.push('This shows only what your user may see.');
+  }
   mark(element, 'data-coverage', state);
   say(element, sentences.join(' '));
 }

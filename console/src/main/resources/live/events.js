@@ -59,7 +59,7 @@ export class Events {
 
   /** Parameters of the stream: the brokers filter before they cut. */
   get wanted() {
-    return this.#kinds.value === 'all' ? {} : { kind: kindsOf(this.#kinds.value) };
+    return this.#kinds.value === 'all' ? {} : { kind: `${kindsOf(this.#kinds.value)}${this.#kinds.value === 'trouble' ? ',ISR_UPDATED' : ''}` };
   }
 
   /** What /api/cluster says. */
@@ -141,7 +141,7 @@ export class Events {
   #fits(event) {
     const wanted = this.#kinds.value;
     const isShown = this.#internal.checked || !this.#internalTopics.has(event.topic) || family(event.kind) === 'trouble';
-    return isShown && (wanted === 'all' || family(event.kind) === wanted);
+    return isShown && (wanted === 'all' || family(event.kind) === wanted || (wanted === 'trouble' && event.kind === 'ISR_UPDATED' && event.removed.length > 0));
   }
 
   #show(events) {

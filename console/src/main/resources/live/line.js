@@ -12,10 +12,12 @@ const CHUNK_BYTES = 8192;
  * @param {number | undefined} partitions how many it has
  * @param {Shown} record
  * @param {Parts} parts
+ * @param {string} [decoded] as JSON text, because a number in it may have more digits than JavaScript's
  */
-export function lineOf(topic, partitions, { partition, offset, timestamp, transaction }, { key, value, headers }) {
-  return `${JSON.stringify({ topic, partition, partitions, offset, timestamp, transaction, key: exactly(key),
-    value: exactly(value), headers: headers.map((each) => ({ key: exactly(each.key), value: exactly(each.value) })) })}\n`;
+export function lineOf(topic, partitions, { partition, offset, timestamp, transaction }, { key, value, headers }, decoded) {
+  const line = JSON.stringify({ topic, partition, partitions, offset, timestamp, transaction, key: exactly(key),
+    value: exactly(value), headers: headers.map((each) => ({ key: exactly(each.key), value: exactly(each.value) })) });
+  return `${decoded ? `${line.slice(0, -1)},"decoded":${decoded}}` : line}\n`;
 }
 
 /**

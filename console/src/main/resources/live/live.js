@@ -106,6 +106,10 @@ function told(name, data, isAsWanted) {
       step.cluster(data);
       learn({ cluster: data });
       events.cluster(data);
+      mark(document.body, 'data-unread', data.metadataOffset < 0);
+      if (data.controller < 0 || data.brokers.some((broker) => broker.late && broker.state === 'RUNNING')) {
+        verdict.doubt();
+      }
       verdict.refresh();
       break;
     case 'partitions':

@@ -75,7 +75,10 @@ export class RecordRow {
     this.element.append(list);
     this.#fill(list, readable(this.record));
     if (this.record.cut || this.record.decodedKey?.cut || this.record.decodedValue?.cut) {
-      await this.#search.shown(this.record).then((whole) => this.#fill(list, readable(whole)), (failure) => this.#fail(failure));
+      await this.#search.shown(this.record).then((whole) => {
+        const lost = (this.record.decodedValue?.text && whole.decodedValue?.error) || (this.record.decodedKey?.text && whole.decodedKey?.error);
+        return lost ? this.#fail(new Error(lost)) : this.#fill(list, readable(whole));
+      }, (failure) => this.#fail(failure));
     }
     list.querySelectorAll('pre').forEach((box) => {
       box.scrollTop = (box.querySelector('mark')?.offsetTop ?? 0) - box.clientHeight / 2;
@@ -179,7 +182,7 @@ function readable(record) {
       return part;
     }
     return decoded.text === undefined ? { ...part, note: `${part.note ? `${part.note}, ` : ''}not decoded: ${decoded.error}` }
-      : { ...part, text: decoded.text, cut: decoded.cut, binary: false };
+      : { ...part, text: decoded.text, note: '', cut: decoded.cut, binary: false };
   };
   return { ...record, key: shown(record.key, record.decodedKey), value: shown(record.value, record.decodedValue) };
 }

@@ -31,6 +31,7 @@ export class MatchFile {
   /** @type {{partition: number, offset: number, line: string, transaction: string | null}[]} */
   #lines = [];
   #chars = 0;
+  #withoutJson = 0;
   /** How many of the records found have been saved, or left out. */
   #taken = 0;
   /** Why the last record was left out. */
@@ -91,7 +92,9 @@ export class MatchFile {
       const record = found[this.#taken++];
       try {
         const parts = record.cut ? storedParts(await this.#readWhole(record)) : shownParts(record);
-        const line = lineOf(this.#search.topic, this.#search.bounds?.topicPartitions, record, parts);
+        const { decodedField } = record.decodedKey?.cut || record.decodedValue?.cut ? await this.#search.shown(record).catch(() => record) : record;
+        this.#withoutJson += (record.decodedKey || record.decodedValue) && !decodedField ? 1 : 0;
+        const line = lineOf(this.#search.topic, this.#search.bounds?.topicPartitions, record, parts, decodedField);
         this.#lines.push({ partition: record.partition, offset: record.offset, line, transaction: record.transaction });
         this.#chars += line.length;
         this.#failuresInRow = 0;
@@ -143,6 +146,7 @@ export class MatchFile {
     const lacks = (hasAll ? '' : ` There may be more: ${search.error || end}.`)
       + (search.skipped > 0 ? ` ${count(search.skipped, 'offset')} could not be read.` : '')
       + (search.undecoded > 0 && search.query.text ? ` ${count(search.undecoded, 'record')} could not be decoded, and may hide matches.` : '')
+      + (this.#withoutJson > 0 ? ` For ${count(this.#withoutJson, 'large record')}, the file has only the stored bytes, and not the field decoded.` : '')
       + (leftOut > 0 ? ` ${count(leftOut, 'record')} could not be read whole, and the file lacks them. The last one is ${this.#failure}.` : '')
       + (search.isStaggered ? ' Some partitions were reached only after the search began. There the list and the file can cover different offsets.' : '')
       + (hasOpen && (search.bounds?.partitions ?? 0) > 1 ? ' A transaction that is open in one partition may already be committed in another.' : '')

@@ -17,6 +17,9 @@ const PAUSE_MS = 1000;
 /** The tail asks again about open transactions with so many requests at a time. */
 const MAX_RECHECKS = 8;
 
+/** The tail waits so often for the records before it, as while a schema is being fetched. */
+const MAX_TAIL_WAITS = 8;
+
 /** @param {Shown} record */
 export const placeOf = (record) => `${record.partition}:${record.offset}`;
 
@@ -201,7 +204,17 @@ export class Search {
       this.#note('Where a leader was away when the tail began, the first records after its return may be missing.');
     }
     // After the tail's start is fixed, so that no record falls between the two.
-    const older = await this.#ask({ from: 'end' }, signal);
+    let older = await this.#ask({ from: 'end' }, signal);
+    for (let round = 0; older.waiting.length > 0 && older.records.length === 0 && round < MAX_TAIL_WAITS; round++) {
+      this.waiting = older.waiting;
+      this.#coverage = older.coverage;
+      this.#onChange();
+      await pause(signal);
+      older = await this.#ask({ from: 'end' }, signal);
+    }
+    if (older.waiting.length > 0) {
+      this.#note(`Some records from before the tail began are missing, because ${older.waiting[0].reason}.`);
+    }
     if (older.undecoded) {
       this.#note(`From before the tail began, ${older.undecoded.text}`);
     }

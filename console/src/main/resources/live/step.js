@@ -76,7 +76,7 @@ export class StepMode {
       mark(row.element, 'data-holding', holding.length > 0 ? 'yes' : 'no');
       say(row.text, (held.length === 0 && this.#absent.get(id)) || sentence(holding, held));
       row.hold.disabled = holding.length > 0;
-      row.release.disabled = held.length === 0;
+      row.release.disabled = held.length === 0 && !(holding.length > 0 && document.activeElement === row.release); // or it loses the focus
     }
     this.#end.disabled = report.holding.length === 0;
   }

@@ -6,7 +6,7 @@ import { byId, mark } from './dom.js';
 import { HistoryCharts } from './history.js';
 import { SortedTable } from './table.js';
 import { sumOf } from './usage.js';
-import { bytes, number, rate } from './words.js';
+import { bytes, count, number, rate } from './words.js';
 
 /**
  * @typedef {{name: string, internal: boolean, partitions: number, replicationFactor: number, maxReplicationFactor: number, minInsyncReplicas: number,
@@ -125,10 +125,13 @@ export class TopicList {
     }
     mark(byId('view-topics'), 'data-long', cluster.totals.topics - cluster.totals.internalTopics.length > SHORT_TABLE);
     const wanted = this.#filter.value.trim();
-    const none = wanted === '' ? 'There are no topics yet. Create one with any Kafka client and it appears here.' : `No topic has “${wanted}” in its name.`;
+    const named = cluster.topics.filter((topic) => topic.name.toLowerCase().includes(wanted.toLowerCase()));
+    const absent = cluster.coverage.filtered ? 'Your user may describe no such topic.'
+      : wanted === '' ? 'There are no topics yet. Create one with any Kafka client and it appears here.' : `No topic has “${wanted}” in its name.`;
+    const none = wanted !== '' && named.length > 0 ? `${count(named.length, 'topic')} of Kafka's own with “${wanted}” in the name, which this list hides.` : absent;
     const usages = new Map(usage?.topics.map((each) => [each.name, each]));
-    this.#table.show(cluster.topics
-      .filter((topic) => topic.name.toLowerCase().includes(wanted.toLowerCase()) && (this.#internal.checked || !topic.internal))
+    this.#table.show(named
+      .filter((topic) => this.#internal.checked || !topic.internal)
       .map((topic) => ({ ...topic, usage: usages.get(topic.name), health: healthOf(topic, cluster) })),
     pending.has('cluster') ? 'Asking the brokers.' : none);
     showTopicCoverage('topics-note', this.#known);

@@ -96,5 +96,5 @@ function headLine(topic) {
   const { partitions, replicationFactor: fewest, maxReplicationFactor: most, minInsyncReplicas: minimum } = topic;
   const needed = copiesOf({ ...topic, replicationFactor: Math.min(minimum, fewest), maxReplicationFactor: Math.min(minimum, most) });
   return [count(partitions, 'partition'), `${copiesOf(topic)} replica${most === 1 ? '' : 's'}${partitions === 1 ? '' : ' each'}`,
-    `minimum ISR ${needed}${minimum > fewest ? ` (min.insync.replicas is ${minimum})` : ''}`].join(' · ');
+    minimum >= 0 && `minimum ISR ${needed}${minimum > fewest ? ` (min.insync.replicas is ${minimum})` : ''}`].filter(Boolean).join(' · ');
 }

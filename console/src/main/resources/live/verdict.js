@@ -8,6 +8,9 @@ const PERIOD_MS = 5000;
 /** After a change of brokers or topics. */
 const SOON_MS = 500;
 
+/** An answer that takes longer waits for a silent broker, so the last one may be out of date. */
+const LATE_MS = 2000;
+
 /** Asks while the page is visible, one question at a time. */
 export class Verdict {
   #root = /** @type {HTMLElement} */ (byId('verdict'));
@@ -25,6 +28,14 @@ export class Verdict {
     }
   }
 
+  /** Something may be wrong that the verdict does not know yet. */
+  doubt() {
+    if (this.#root.dataset.level === 'well') {
+      mark(this.#root, 'data-level', 'unknown');
+      say(byId('verdict-summary'), 'The state of the cluster is not known: a broker or the controller has stopped answering.');
+    }
+  }
+
   /** @param {number} delayMs */
   #askIn(delayMs) {
     if (!this.#isAsking) {
@@ -37,7 +48,9 @@ export class Verdict {
     this.#isDue = false;
     if (!document.hidden) {
       this.#isAsking = true;
+      const late = setTimeout(() => this.doubt(), LATE_MS);
       await ask('/api/why').then((report) => this.#show(report), (failure) => this.#unknown(failure));
+      clearTimeout(late);
       this.#isAsking = false;
     }
     this.#askIn(this.#isDue ? SOON_MS : PERIOD_MS);

@@ -32,7 +32,8 @@ const only = (summary) => ({ summary, severity: 'ok', findings: [], gaps: [], ev
  * @param {Report} report
  */
 export function levelOf(report) {
-  return { critical: 'trouble', warning: 'warning' }[report.severity] ?? (report.coverage?.complete ? 'well' : 'unknown');
+  return { critical: 'trouble', warning: 'warning' }[report.severity] ?? (report.severity !== 'ok' ? 'unknown'
+    : report.findings.some((each) => each.cause === 'STEP_MODE') ? 'warning' : 'well');
 }
 
 /** The sentences beside the page of a topic or a group. */

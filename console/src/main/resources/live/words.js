@@ -74,7 +74,7 @@ export function brokers(ids) {
 
 /** Whose transaction holds back the last stable offset of a partition: "producer 7, idle for 20 min". */
 export function holder(transaction) {
-  return `producer ${transaction.producerId}, idle for ${age(transaction.idleMs)}`;
+  return `${transaction.producerId < 0 ? 'a producer' : `producer ${transaction.producerId}`}, idle for ${age(transaction.idleMs)}`;
 }
 
 /** 14:03:59 by the reader's clock. */

@@ -26,7 +26,7 @@ final class ApplyCommand extends Command {
 
     ApplyCommand() {
         super(
-                Jvm.BRIEF,
+                Jvm.CLIENT, // only the full compiler hashes thousands of passwords in seconds
                 "ERROR",
                 "apply",
                 "FILE...",

@@ -27,7 +27,8 @@ final class WhyCommand extends Command {
     private final Option<String> givenUrl =
             text("--url URL", "the HTTP port of any broker; by default " + DEFAULT_URL + ", or the local cluster's");
     private final Option<Boolean> json = flag("--json", "print the answer as JSON, with all events");
-    private final Option<Boolean> exitCode = flag("--exit-code", "exit with 3 if a finding is trouble");
+    private final Option<Boolean> exitCode =
+            flag("--exit-code", "exit with 3 if a finding is trouble, or not all could be checked");
     private final Option<Boolean> page =
             flag("--page", "print the address of the live view instead, with a password that lasts an hour");
 
@@ -38,7 +39,7 @@ final class WhyCommand extends Command {
                 "why",
                 "[group NAME | topic NAME]",
                 "say what is wrong in the cluster, or with one group or topic",
-                "0 if there is an answer, 1 if there is none, 3 with --exit-code if the answer names trouble");
+                "0 if there is an answer, 1 if there is none, 3 with --exit-code if the answer names trouble or has a gap");
     }
 
     /** The name of a group may look like an option. */
@@ -64,6 +65,17 @@ final class WhyCommand extends Command {
 
     @Override
     int run() throws WrongUsageException, InterruptedException {
+        try {
+            return answer();
+        } catch (StartRefusedException e) {
+            if (json.isGiven()) {
+                print(JsonObject.of("error", Reason.of(e)).encode());
+            }
+            throw e;
+        }
+    }
+
+    private int answer() throws WrongUsageException, InterruptedException {
         String url = givenUrl.value();
         ClusterConnection client = cluster.client(Map.of());
         if (url == null && !client.namesCluster()) {
@@ -96,7 +108,12 @@ final class WhyCommand extends Command {
             print(report.getString("summary").substring(impact.length()).strip());
             printFindings(brief, false);
         }
-        return exitCode.isGiven() && hasTrouble(report) ? TROUBLE : 0;
+        return exitCode.isGiven()
+                        && (hasTrouble(report)
+                                || !report.getJsonArray("gaps").isEmpty()
+                                || !"ok".equals(report.getString("severity")))
+                ? TROUBLE
+                : 0;
     }
 
     private void printPage(String url, ClusterConnection client) throws WrongUsageException, InterruptedException {

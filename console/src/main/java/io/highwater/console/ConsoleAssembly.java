@@ -80,6 +80,7 @@ public final class ConsoleAssembly implements ConsolePlugin {
         ClusterView view = new ClusterView(
                 node.status(),
                 node.peers(),
+                node.leaders(),
                 node.image(),
                 node.controllerId(),
                 node.topicSettings(),
@@ -91,7 +92,7 @@ public final class ConsoleAssembly implements ConsolePlugin {
                         new WhyRoute(why, steps, thread),
                         new RecordsRoute(node, records::get),
                         new SettingsRoute(node),
-                        new HistoryRoute(node),
+                        new HistoryRoute(node, view),
                         new ApiRoutes(view, steps, new LiveStreams(view, thread), thread),
                         new LivePage(thread)),
                 stepMode);
@@ -119,8 +120,7 @@ public final class ConsoleAssembly implements ConsolePlugin {
         }
         try {
             int maxBytes = (int) HeapBound.DECODED.bytes();
-            return new SchemaRegistry(
-                    new RegistrySettings(prefix, given), SchemaRegistry.Use.DECODING, maxBytes, clock);
+            return new SchemaRegistry(new RegistrySettings(prefix, given), SchemaRegistry.Use.SHOWING, maxBytes, clock);
         } catch (KafkaException e) {
             throw new InvalidSettingException(
                     prefix + "url", "the settings of the schema registry cannot be used: " + e.getMessage());

@@ -13,6 +13,7 @@ import io.highwater.broker.inspection.LeaderState;
 import io.highwater.broker.inspection.NodeFacts;
 import io.highwater.broker.inspection.NodeHealth;
 import io.highwater.broker.inspection.ReplicaState;
+import io.highwater.broker.inspection.Sight;
 import io.highwater.broker.inspection.journal.IsrHistory;
 import io.highwater.broker.inspection.journal.Journal;
 import io.highwater.broker.observe.status.BrokerStatus;
@@ -102,17 +103,17 @@ final class AskedCluster {
     }
 
     WhyReport why() {
-        return inquiry().cluster().toCompletableFuture().join();
+        return inquiry().cluster().toCompletableFuture().join().seenBy(Sight.whole());
     }
 
     WhyReport whyTopic(String name) {
         return Objects.requireNonNull(
-                inquiry().topic(name, () -> false).toCompletableFuture().join());
+                inquiry().topic(name, () -> false).toCompletableFuture().join().seenBy(Sight.whole()));
     }
 
     WhyReport whyGroup(String id) {
         return Objects.requireNonNull(
-                inquiry().group(id, () -> false).toCompletableFuture().join());
+                inquiry().group(id, () -> false).toCompletableFuture().join().seenBy(Sight.whole()));
     }
 
     /** The lines of the command, with their marks. */

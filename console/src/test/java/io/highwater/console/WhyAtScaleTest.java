@@ -234,8 +234,7 @@ class WhyAtScaleTest {
                 id -> List.of(new Condition(cause, "disk " + id, "TROUBLE", "disk " + id + " is odd", "Look."));
         WhyReport report = cluster.why();
 
-        assertThat(AskedCluster.withCause(report.withoutNotes().findings(), cause))
-                .hasSize(100);
+        assertThat(AskedCluster.withCause(report.findings(), cause)).hasSize(100);
         assertThat(report.shown().findings())
                 .singleElement()
                 .returns(cluster.brokers(), Finding::brokers)

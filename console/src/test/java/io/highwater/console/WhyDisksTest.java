@@ -12,6 +12,7 @@ import io.highwater.broker.inspection.LeaderState;
 import io.highwater.broker.inspection.NodeFacts;
 import io.highwater.broker.inspection.NodeHealth;
 import io.highwater.broker.inspection.ReplicaState;
+import io.highwater.broker.inspection.Sight;
 import io.highwater.broker.inspection.journal.IsrHistory;
 import io.highwater.broker.inspection.journal.Journal;
 import io.highwater.broker.observe.status.BrokerStatus;
@@ -49,6 +50,7 @@ class WhyDisksTest {
                         .cluster()
                         .toCompletableFuture()
                         .get(30, TimeUnit.SECONDS)
+                        .seenBy(Sight.whole())
                         .summary())
                 .startsWith("Clients cannot write to the only partition or read from it.");
         assertThat(whyWith(failed).severity()).isEqualTo("critical");
@@ -137,7 +139,8 @@ class WhyDisksTest {
         return Objects.requireNonNull(inquiry(replica)
                 .topic("orders", () -> false)
                 .toCompletableFuture()
-                .get(30, TimeUnit.SECONDS));
+                .get(30, TimeUnit.SECONDS)
+                .seenBy(Sight.whole()));
     }
 
     private Inquiry inquiry(ReplicaAnswer replica) {

@@ -6,6 +6,7 @@ import io.highwater.broker.config.TopicSettings;
 import io.highwater.broker.inspection.GroupFacts;
 import io.highwater.broker.inspection.InspectionRequest;
 import io.highwater.broker.inspection.InspectionResponse;
+import io.highwater.broker.inspection.Sight;
 import io.highwater.broker.inspection.journal.IsrHistory;
 import io.highwater.broker.inspection.journal.Journal;
 import io.highwater.broker.observe.status.BrokerStatus;
@@ -81,7 +82,8 @@ class WhyGapsTest {
                 .anyMatch(gap -> gap.contains("Broker 3 seems to run"));
     }
 
-    private static WhyReport await(CompletionStage<@Nullable WhyReport> answer) throws Exception {
+    private static WhyReport await(CompletionStage<Inquiry.Answer> asked) throws Exception {
+        var answer = asked.thenApply(each -> each.seenBy(Sight.whole()));
         return Objects.requireNonNull(answer.toCompletableFuture().get(30, TimeUnit.SECONDS));
     }
 

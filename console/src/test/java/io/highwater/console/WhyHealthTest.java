@@ -16,6 +16,7 @@ import io.highwater.broker.inspection.LeaderState;
 import io.highwater.broker.inspection.NodeFacts;
 import io.highwater.broker.inspection.NodeHealth;
 import io.highwater.broker.inspection.ReplicaState;
+import io.highwater.broker.inspection.Sight;
 import io.highwater.broker.inspection.journal.IsrHistory;
 import io.highwater.broker.inspection.journal.Journal;
 import io.highwater.broker.limits.memory.MemoryBudget;
@@ -203,7 +204,8 @@ class WhyHealthTest {
                         listener -> false)
                 .cluster()
                 .toCompletableFuture()
-                .join();
+                .join()
+                .seenBy(Sight.whole());
         return report.findings().stream()
                 .map(finding -> (finding.trouble() ? "! " : "- ") + finding.text())
                 .toList();

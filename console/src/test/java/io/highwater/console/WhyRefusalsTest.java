@@ -7,6 +7,7 @@ import io.highwater.broker.inspection.GroupFacts;
 import io.highwater.broker.inspection.InspectionResponse;
 import io.highwater.broker.inspection.NodeFacts;
 import io.highwater.broker.inspection.NodeHealth;
+import io.highwater.broker.inspection.Sight;
 import io.highwater.broker.inspection.journal.IsrHistory;
 import io.highwater.broker.inspection.journal.Journal;
 import io.highwater.broker.inspection.journal.RefusalCause;
@@ -123,8 +124,10 @@ class WhyRefusalsTest {
                 .singleElement()
                 .returns(concernsAll, WhyReport.Finding::trouble);
         if (!api.equals("Produce")) {
-            WhyReport group =
-                    why.group("billing", () -> false).toCompletableFuture().join();
+            WhyReport group = why.group("billing", () -> false)
+                    .toCompletableFuture()
+                    .join()
+                    .seenBy(Sight.whole());
             assertThat(Objects.requireNonNull(group).findings())
                     .filteredOn(finding -> finding.cause().equals(cause))
                     .singleElement()
@@ -150,11 +153,11 @@ class WhyRefusalsTest {
     }
 
     private static WhyReport cluster(Inquiry why) {
-        return why.cluster().toCompletableFuture().join();
+        return why.cluster().toCompletableFuture().join().seenBy(Sight.whole());
     }
 
     private static @Nullable WhyReport topic(Inquiry why, String name) {
-        return why.topic(name, () -> false).toCompletableFuture().join();
+        return why.topic(name, () -> false).toCompletableFuture().join().seenBy(Sight.whole());
     }
 
     private static Inquiry why(NodeFacts.RefusedClients refused) {

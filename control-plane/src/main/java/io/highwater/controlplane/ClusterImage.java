@@ -29,6 +29,11 @@ public interface ClusterImage {
     /** The offset of the last metadata record in it, or -1. */
     long offset();
 
+    /** Whether its node has read nothing yet, so that the lack of a topic means nothing. */
+    default boolean isUnread() {
+        return offset() < 0 && brokers().isEmpty();
+    }
+
     /** The broker with that id, fenced or not, or null. */
     @Nullable
     BrokerView broker(int id);

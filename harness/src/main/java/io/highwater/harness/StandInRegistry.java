@@ -75,6 +75,9 @@ public final class StandInRegistry implements AutoCloseable {
     public void register(int id, String subject, String type, String schema, String... references) {
         String body = "{\"id\":" + id + "," + answer(type, schema, references).substring(1);
         on("/schemas/ids/" + id, exchange -> reply(exchange, 200, body));
+        on(
+                "/schemas/ids/" + id + "/versions",
+                exchange -> reply(exchange, 200, "[{\"subject\":\"" + subject + "\",\"version\":1}]"));
         on("/subjects/" + subject + "/versions/1", exchange -> reply(exchange, 200, body));
         on("/subjects/" + subject + "/versions", exchange -> reply(exchange, 200, "[1]"));
     }

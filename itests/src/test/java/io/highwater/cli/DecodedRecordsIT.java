@@ -149,6 +149,9 @@ class DecodedRecordsIT {
             answer.join();
             StandInRegistry.reply(exchange, 200, StandInRegistry.answer("AVRO", "'long'"));
         });
+        registry.on(
+                "/schemas/ids/2/versions",
+                exchange -> StandInRegistry.reply(exchange, 200, "[{\"subject\":\"slow-value\"}]"));
         write("slow", framed(2, "ce49"));
         try {
             List<CompletableFuture<JsonObject>> steps =

@@ -14,6 +14,7 @@ import io.highwater.broker.inspection.NodeHealth;
 import io.highwater.broker.inspection.RefusedRenewal;
 import io.highwater.broker.inspection.journal.IsrHistory;
 import io.highwater.broker.inspection.journal.Journal;
+import io.highwater.broker.inspection.journal.OffsetAnswers;
 import io.highwater.broker.inspection.journal.ReaderWatch;
 import io.highwater.broker.limits.StateLimit;
 import io.highwater.broker.metrics.GroupMetrics;
@@ -37,12 +38,14 @@ import io.highwater.broker.observe.status.BrokerStatus;
 import io.highwater.broker.observe.status.CommitMarks;
 import io.highwater.broker.observe.status.ConditionLog;
 import io.highwater.broker.observe.status.GroupLagSource;
+import io.highwater.broker.observe.status.LeaderPositions;
 import io.highwater.broker.observe.status.LogOutlines;
 import io.highwater.broker.observe.status.NodeFactSource;
 import io.highwater.broker.observe.status.RebalanceSeries;
 import io.highwater.broker.observe.status.UnfinishedRecords;
 import io.highwater.broker.partition.Partition;
 import io.highwater.broker.peer.PeerConnector;
+import io.highwater.broker.peer.PeerRequest;
 import io.highwater.broker.peer.PeerRequests;
 import io.highwater.broker.replicas.Partitions;
 import io.highwater.broker.security.HttpLogins;
@@ -59,6 +62,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.ServiceLoader;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -82,6 +86,7 @@ final class StatusAssembly {
     private final Console console;
     private final @Nullable HttpLogins logins;
     private final CommitMarks marks;
+    private final LeaderPositions leaders;
     private volatile Supplier<Collection<Partition>> hosted = List::of;
 
     /** Creates all parts, and adds to {@code steps} how to stop each of them. */
@@ -91,6 +96,7 @@ final class StatusAssembly {
         isrHistory = new IsrHistory(node.clock()::wallMs);
         conditionLog = new ConditionLog(journal);
         marks = new CommitMarks(node.clock()::monotonicMs);
+        leaders = new LeaderPositions(node.controlPlane()::image, node.clock());
         conditions = readiness.conditions();
         BrokerConfig config = node.config();
 
@@ -133,6 +139,7 @@ final class StatusAssembly {
                 node.vertx(),
                 status,
                 peers,
+                leaders,
                 controlPlane::image,
                 controlPlane::activeController,
                 settings,
@@ -244,7 +251,7 @@ final class StatusAssembly {
     /** The source of the group metrics. */
     GroupMetrics.View groupWatch(GroupCoordination groups, Partitions partitions) {
         return new GroupLagSource(
-                node.config().nodeId(), groups, partitions, node.controlPlane()::image, peers, node.clock());
+                node.config().nodeId(), groups, partitions, node.controlPlane()::image, leaders, node.clock());
     }
 
     /** Adds the parts that only brokers have. */
@@ -303,6 +310,14 @@ final class StatusAssembly {
         PeerRequests tickets = new PeerRequests("http-tickets", node.vertx(), node.config(), connector);
         steps.done("requests for tickets", tickets::close);
         peers.getTicketsBy(tickets);
+        PeerRequests lags = new PeerRequests(OffsetAnswers.OF_LAGS, node.vertx(), node.config(), connector);
+        steps.done("requests for lags", lags::close);
+        leaders.connect(new LeaderPositions.Sender() {
+            @Override
+            public <T> CompletionStage<T> send(int brokerId, PeerRequest<T> request) {
+                return lags.send(brokerId, request).toCompletionStage();
+            }
+        });
         EventLoopGroup loops = ((VertxInternal) node.vertx()).nettyEventLoopGroup();
         console.onBroker()
                 .accept(new BrokerParts(

@@ -49,6 +49,7 @@ public enum Cause {
     CONTROLLERS_UNLISTED(
             Section.NODES,
             "The settings of a voter name no other controller, so it [could begin a second cluster](../operate/add-and-remove-nodes.md#add-or-remove-a-controller) on an empty disk. This does not count as trouble. Controllers of Kafka are not checked."),
+    BROKER_DOWN(Section.NODES, "A broker answers nobody, and there is no active controller to fence it."),
     BROKER_FENCED(Section.NODES, "The controller has fenced a broker."),
     BROKER_STOPPING(Section.NODES, "A broker is in a controlled shutdown."),
     BROKER_CORDONED(
@@ -138,17 +139,15 @@ public enum Cause {
             "A client outside the group, such as `kafka-consumer-groups.sh`, has changed the offsets of a group that once had members."),
     OFFSETS_EXPIRED(Section.CONTENT, "The group's offsets have expired."),
 
-    MEMBER(Section.ACTORS, Trait.RESTRICTED, "What a member subscribes to, and which partitions it has."),
-    SUBSCRIPTIONS_DIFFER(Section.ACTORS, Trait.RESTRICTED, "The members subscribe to different topics."),
-    LAST_COMMITS(Section.ACTORS, Trait.RESTRICTED, "Who made the group's last commits."),
-    COMMIT_WENT_BACK(Section.ACTORS, Trait.RESTRICTED, "A client has committed a lower offset than the one before."),
+    MEMBER(Section.ACTORS, "What a member subscribes to, and which partitions it has."),
+    SUBSCRIPTIONS_DIFFER(Section.ACTORS, "The members subscribe to different topics."),
+    LAST_COMMITS(Section.ACTORS, "Who made the group's last commits."),
+    COMMIT_WENT_BACK(Section.ACTORS, "A client has committed a lower offset than the one before."),
     TOPIC_CREATED(
             Section.ACTORS,
-            Trait.RESTRICTED,
             "Says who created the topic, when, and whether it was created automatically. If no broker remembers that, it gives the age of the topic's logs."),
-    TOPIC_GROWN(Section.ACTORS, Trait.RESTRICTED, "Who has added partitions."),
-    TOPIC_DELETED(Section.ACTORS, Trait.RESTRICTED, "Who has deleted the topic."),
-    NOT_SHOWN(Section.ACTORS, "Stands for the facts that the user may not see."),
+    TOPIC_GROWN(Section.ACTORS, "Who has added partitions."),
+    TOPIC_DELETED(Section.ACTORS, "Who has deleted the topic."),
 
     COORDINATOR_OFFLINE(Section.PROGRESS, Trait.OUTAGE, "The partition that stores the group has no leader."),
     COORDINATOR_MOVED(Section.PROGRESS, "Another broker has become the group's coordinator."),
@@ -225,8 +224,7 @@ public enum Cause {
 
     private enum Trait {
         NONE,
-        OUTAGE,
-        RESTRICTED
+        OUTAGE
     }
 
     private final Section section;
@@ -261,11 +259,6 @@ public enum Cause {
     /** Whether it says that a partition does not work, whatever its clients do. */
     public boolean isOutage() {
         return trait == Trait.OUTAGE;
-    }
-
-    /** Whether it needs the right to describe its group or topic. */
-    public boolean isRestricted() {
-        return trait == Trait.RESTRICTED;
     }
 
     public Section section() {

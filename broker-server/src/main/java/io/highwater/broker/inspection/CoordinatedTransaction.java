@@ -20,4 +20,9 @@ public record CoordinatedTransaction(
         String state,
         long timeoutMs,
         long ageMs,
-        List<PartitionName> partitions) {}
+        List<PartitionName> partitions) {
+    /** With an empty id, for a user who may not describe it. */
+    public CoordinatedTransaction withoutId() {
+        return new CoordinatedTransaction("", producerId, producerEpoch, state, timeoutMs, ageMs, partitions);
+    }
+}

@@ -32,6 +32,12 @@ public record InspectionResponse(
         List<String> stalledDisks,
         @Nullable NodeFacts node) {
 
+    /** To a question that has only positions. */
+    public static InspectionResponse of(List<Unread> unread) {
+        return new InspectionResponse(
+                List.of(), unread, null, List.of(), List.of(), List.of(), List.of(), null, List.of(), List.of(), null);
+    }
+
     /** Those of the broker, as far as they were asked for. One that still starts names only its stalled disks. */
     public List<Condition> conditions() {
         return node != null

@@ -25,6 +25,11 @@ public record LogOutline(
         @Nullable Sentence compaction,
         @Nullable Long createdAgoMs,
         @Nullable Tail tail) {
+    /** Without the sentences, which name settings of the topic. */
+    public LogOutline withoutSettings() {
+        return new LogOutline(writtenAgoMs, oldestMs, hasAborts, null, null, null, null, createdAgoMs, tail);
+    }
+
     /**
      * What is known of the last offsets below the high watermark.
      *

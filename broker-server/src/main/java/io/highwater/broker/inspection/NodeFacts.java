@@ -26,6 +26,10 @@ public record NodeFacts(
         @Nullable RefusedClients refusedClients,
         List<Condition> conditions) {
 
+    public NodeFacts with(RefusedClients others) {
+        return new NodeFacts(directories, offlineReplicas, troubled, topics, more, readers, health, others, conditions);
+    }
+
     /** The requests and connections that it has refused in the last minutes. */
     public record RefusedClients(
             List<RefusalReport> recent,

@@ -7,6 +7,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
@@ -41,8 +42,8 @@ public final class GroupMetrics implements SeriesSource {
         /** The metrics of the coordinator. */
         Collection<CoordinatorMetric> measurements();
 
-        /** The groups. */
-        List<GroupSample> groups();
+        /** The groups; empty if the coordinator does not list them all. */
+        Optional<List<GroupSample>> groups();
     }
 
     /** @param view called at each scrape */
@@ -57,7 +58,17 @@ public final class GroupMetrics implements SeriesSource {
         if (out.isForMBeans()) {
             return;
         }
-        List<GroupSample> groups = view.groups();
+        Optional<List<GroupSample>> listed = view.groups();
+        List<GroupSample> groups = listed.orElse(List.of());
+        out.gauge(
+                        "highwater_consumergroup_unknown_lags",
+                        "Groups whose lag is not known in all partitions; 1 if the coordinator has not listed its groups")
+                .sample(
+                        listed.isEmpty()
+                                ? 1
+                                : groups.stream()
+                                        .filter(group -> !hasAllLags(group))
+                                        .count());
         out.keep(groups.stream()
                 .mapToLong(group -> (1L + group.offsets().size()) * BYTES_OF_SAMPLE)
                 .sum());
@@ -91,29 +102,38 @@ public final class GroupMetrics implements SeriesSource {
         for (GroupSample group : groups) {
             long lagMs = group.offsets().stream().mapToLong(Offset::lagMs).max().orElse(-1);
             // 0 would say that a group has read everything, although its lag only has no known age.
-            if (lagMs > 0 || (lagMs == 0 && group.offsets().stream().noneMatch(GroupMetrics::lacksAge))) {
+            if (hasSum(out, group)
+                    && (lagMs > 0 || (lagMs == 0 && group.offsets().stream().noneMatch(GroupMetrics::lacksAge)))) {
                 out.sample(lagMs / MS_PER_SECOND, GROUP, group.id());
             }
         }
         out.gauge("highwater_consumergroup_total_lag_records", "Sum of the lags of a group in all partitions");
-        withLag(groups).forEach(group -> out.sample(totalLag(group), GROUP, group.id()));
+        withLag(out, groups).forEach(group -> out.sample(totalLag(group), GROUP, group.id()));
     }
 
     private static boolean lacksAge(Offset offset) {
         return offset.lagRecords() > 0 && offset.lagMs() < 0;
     }
 
-    /** The others have no sum: 0 would say that they have read everything. */
-    private static List<GroupSample> withLag(List<GroupSample> groups) {
-        return groups.stream()
-                .filter(group -> group.offsets().stream().anyMatch(offset -> offset.lagRecords() >= 0))
-                .toList();
+    private static boolean hasAllLags(GroupSample group) {
+        return group.isWhole() && group.offsets().stream().allMatch(offset -> offset.lagRecords() >= 0);
+    }
+
+    /** A sum that lacks a part would be too low. */
+    private static boolean hasSum(SeriesWriter out, GroupSample group) {
+        return !group.offsets().isEmpty() && hasAllLags(group) && showsAll(out, group);
+    }
+
+    private static boolean showsAll(SeriesWriter out, GroupSample group) {
+        return group.offsets().stream().allMatch(offset -> out.shows(offset.topic()));
+    }
+
+    private static List<GroupSample> withLag(SeriesWriter out, List<GroupSample> groups) {
+        return groups.stream().filter(group -> hasSum(out, group)).toList();
     }
 
     private static long totalLag(GroupSample group) {
-        return group.offsets().stream()
-                .mapToLong(offset -> Math.max(0, offset.lagRecords()))
-                .sum();
+        return group.offsets().stream().mapToLong(Offset::lagRecords).sum();
     }
 
     private static void writeExporterNames(SeriesWriter out, List<GroupSample> groups) {
@@ -126,9 +146,13 @@ public final class GroupMetrics implements SeriesSource {
         out.gauge(EXPORTER + "current_offset_sum", "Sum of the offsets of a group in a topic");
         sums(out, groups, Offset::committed);
         out.gauge(EXPORTER + "lag_sum", "Sum of the lags of a group in a topic");
-        sums(out, groups, offset -> Math.max(0, offset.lagRecords()));
+        sums(out, groups, Offset::lagRecords);
         out.gauge(EXPORTER + "members", "Members of a group; one without keeps its lag");
-        groups.forEach(group -> out.sample((long) group.members(), GROUP, group.id()));
+        withMembers(groups).forEach(group -> out.sample((long) group.members(), GROUP, group.id()));
+    }
+
+    private static List<GroupSample> withMembers(List<GroupSample> groups) {
+        return groups.stream().filter(group -> group.members() >= 0).toList();
     }
 
     private static void each(SeriesWriter out, List<GroupSample> groups, ToDoubleFunction<Offset> value) {
@@ -149,10 +173,16 @@ public final class GroupMetrics implements SeriesSource {
         }
     }
 
+    /** @param value negative if it is not known */
     private static void sums(SeriesWriter out, List<GroupSample> groups, ToLongFunction<Offset> value) {
         for (GroupSample group : groups) {
             Map<String, Long> byTopic = new TreeMap<>();
-            group.offsets().forEach(offset -> byTopic.merge(offset.topic(), value.applyAsLong(offset), Long::sum));
+            group.offsets()
+                    .forEach(offset -> byTopic.merge(
+                            offset.topic(),
+                            value.applyAsLong(offset),
+                            (sum, more) -> Math.min(sum, more) < 0 ? -1 : sum + more));
+            byTopic.values().removeIf(sum -> sum < 0 || !group.isWhole());
             byTopic.forEach((topic, sum) -> out.sample(sum, GROUP, group.id(), "topic", topic));
         }
     }
@@ -172,20 +202,22 @@ public final class GroupMetrics implements SeriesSource {
                         Integer.toString(offset.partition()));
             }
         }
-        ofGroups(out, withLag(groups), prefix + "lag_sum", "Sum of the lags of a group", GroupMetrics::totalLag);
+        ofGroups(out, withLag(out, groups), prefix + "lag_sum", "Sum of the lags of a group", GroupMetrics::totalLag);
         ofGroups(
                 out,
-                withLag(groups),
+                withLag(out, groups),
                 prefix + "lag_max",
                 "Largest lag of a group",
                 group -> group.offsets().stream()
-                        .mapToLong(offset -> Math.max(0, offset.lagRecords()))
+                        .mapToLong(Offset::lagRecords)
                         .max()
                         .orElse(0));
-        ofGroups(out, groups, prefix + "consumers", "Members of a group", GroupSample::members);
+        ofGroups(out, withMembers(groups), prefix + "consumers", "Members of a group", GroupSample::members);
         ofGroups(
                 out,
-                groups,
+                groups.stream()
+                        .filter(group -> group.isWhole() && showsAll(out, group))
+                        .toList(),
                 prefix + "topics",
                 "Topics that a group has offsets of",
                 group -> group.offsets().stream().map(Offset::topic).distinct().count());

@@ -6,10 +6,11 @@ import java.util.List;
  * The state of one group of this coordinator.
  *
  * @param id the group
- * @param members the number of its members
+ * @param members the number of its members; -1 if unknown
  * @param offsets its committed offsets
+ * @param isWhole false if some of them could not be read
  */
-public record GroupSample(String id, int members, List<Offset> offsets) {
+public record GroupSample(String id, int members, List<Offset> offsets, boolean isWhole) {
     /**
      * One committed offset.
      *

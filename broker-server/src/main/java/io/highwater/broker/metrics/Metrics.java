@@ -1,5 +1,6 @@
 package io.highwater.broker.metrics;
 
+import io.highwater.broker.inspection.Sight;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.util.ArrayList;
@@ -135,10 +136,14 @@ public final class Metrics implements AutoCloseable {
      * Writes all series in Prometheus' text format 0.0.4. Not for event loops: it takes a while. Scrapes do not wait
      * for each other: a sink may wait for a slow reader.
      */
-    public void scrape(SeriesWriter.Sink sink) {
+    public void scrape(SeriesWriter.Sink sink, Sight sight) {
         PrometheusText writer = new PrometheusText(dialects, replicas.states(), sink);
         writer.keep((long) writer.replicas().size() * BYTES_OF_REPLICA);
-        writeTo(writer);
+        writeTo(sight.isWhole() ? writer : new VisibleSeries(writer, sight));
+        writer.gauge(
+                        "highwater_scrape_filtered",
+                        "1 if this scrape lacks series, because its user may not describe their topics, groups or clients")
+                .sample(sight.hidden() > 0 ? 1 : 0);
         writer.verbatim(meters().scrape());
         writer.end();
     }

@@ -42,6 +42,11 @@ public abstract class SeriesWriter {
         return false;
     }
 
+    /** Whether a sum may include this topic. */
+    boolean shows(String topic) {
+        return true;
+    }
+
     /** A source keeps values of about this size while it writes them, which takes as long as the reader likes. */
     void keep(long bytes) {}
 

@@ -46,8 +46,8 @@ class CausesPageTest {
                 .filter(each -> each.section() == section)
                 .collect(Collectors.partitioningBy(CausesPageTest::needsRow));
         String rows = byNeed.get(true).stream()
-                .map(each -> "| `" + each + "`" + (each.isOutage() ? " (outage)" : "")
-                        + (each.isRestricted() ? " (restricted)" : "") + " | " + each.meaning() + " |\n")
+                .map(each ->
+                        "| `" + each + "`" + (each.isOutage() ? " (outage)" : "") + " | " + each.meaning() + " |\n")
                 .collect(Collectors.joining("", "| Cause | Meaning |\n| --- | --- |\n", ""));
         String others = byNeed.get(false).stream().map(each -> "`" + each + "`").collect(Collectors.joining(", "));
         return others.isEmpty() ? rows : rows + "| other causes | " + others + " |\n";
@@ -55,6 +55,6 @@ class CausesPageTest {
 
     /** A meaning of one sentence without a link or a name in code says no more than the text of a finding. */
     private static boolean needsRow(Cause cause) {
-        return cause.isOutage() || cause.isRestricted() || cause.meaning().matches(".*(\\. |]\\(|`).*");
+        return cause.isOutage() || cause.meaning().matches(".*(\\. |]\\(|`).*");
     }
 }

@@ -8,6 +8,7 @@ import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class GroupMetricsTest {
@@ -18,9 +19,9 @@ class GroupMetricsTest {
     @Test
     void theLargestLagIsZeroOnlyIfNoPartitionIsKnownToLag() {
         String text = scrape(
-                new GroupSample("done", 1, List.of(CAUGHT_UP)),
-                new GroupSample("late", 1, List.of(CAUGHT_UP, DATED, UNDATED)),
-                new GroupSample("unread", 1, List.of(CAUGHT_UP, UNDATED)));
+                new GroupSample("done", 1, List.of(CAUGHT_UP), true),
+                new GroupSample("late", 1, List.of(CAUGHT_UP, DATED, UNDATED), true),
+                new GroupSample("unread", 1, List.of(CAUGHT_UP, UNDATED), true));
 
         assertThat(text.lines().filter(line -> line.startsWith("highwater_consumergroup_max_lag_seconds")))
                 .containsExactly(
@@ -28,15 +29,28 @@ class GroupMetricsTest {
                         "highwater_consumergroup_max_lag_seconds{consumergroup=\"late\"} 60");
     }
 
+    @Test
+    void aSumThatLacksAPartHasNoSeries() {
+        Offset unknown = new Offset("orders", 3, 4, -1, -1);
+        String text = scrape(
+                new GroupSample("partial", 1, List.of(DATED, unknown, new Offset("other", 0, 1, 2, 3)), true),
+                new GroupSample("unread", 1, List.of(DATED), false));
+
+        assertThat(text.lines().filter(line -> line.matches("[a-z_]*(lag_sum|total_lag|max_lag|unknown_lags).*")))
+                .containsExactly(
+                        "highwater_consumergroup_unknown_lags 2",
+                        "kafka_consumergroup_lag_sum{consumergroup=\"partial\",topic=\"other\"} 2");
+    }
+
     private static String scrape(GroupSample... groups) {
         ByteArrayOutputStream text = new ByteArrayOutputStream();
         var out = new PrometheusText(TestMetrics.USUAL, List.of(), (bytes, length) -> text.write(bytes, 0, length));
-        new GroupMetrics(new Groups(List.of(groups))).writeTo(out);
+        new GroupMetrics(new Groups(Optional.of(List.of(groups)))).writeTo(out);
         out.end();
         return text.toString(StandardCharsets.UTF_8);
     }
 
-    private record Groups(List<GroupSample> groups) implements GroupMetrics.View {
+    private record Groups(Optional<List<GroupSample>> groups) implements GroupMetrics.View {
         @Override
         public Collection<CoordinatorMetric> counts() {
             return List.of();

@@ -3,6 +3,7 @@ package io.highwater.broker.metrics;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.broker.inspection.Sight;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -167,12 +168,14 @@ class MetricsTest {
         }
         ByteArrayOutputStream text = new ByteArrayOutputStream();
 
-        metrics.scrape((bytes, length) -> {
-            text.write(bytes, 0, length);
-            for (int i = 0; i < topics; i++) {
-                metrics.traffic().forget("topic-" + i);
-            }
-        });
+        metrics.scrape(
+                (bytes, length) -> {
+                    text.write(bytes, 0, length);
+                    for (int i = 0; i < topics; i++) {
+                        metrics.traffic().forget("topic-" + i);
+                    }
+                },
+                Sight.whole());
 
         assertThat(text.toString(UTF_8)).contains("kafka_server_brokertopicmetrics_bytesin_total 20000\n");
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.highwater.broker.inspection.LeaderState;
 import io.highwater.broker.inspection.ReplicaState;
 import io.highwater.broker.inspection.ReplicaState.LogSize;
+import io.highwater.broker.inspection.Sight;
 import io.highwater.replication.FollowerView;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
@@ -134,12 +135,12 @@ class ReplicaMetricsTest {
     /** Every third of them led, with two followers: more than a dozen series each. */
     @Test
     void aScrapeOfFortyThousandReplicasAllocatesLessThanTwentyMegabytes() {
-        metrics.scrape(new Counting()); // loads classes
+        metrics.scrape(new Counting(), Sight.whole()); // loads classes
         metrics.replicas().watch(ReplicaMetricsTest::fortyThousand, () -> 0);
         Counting sink = new Counting();
         long allocatedBefore = allocatedBytes();
 
-        metrics.scrape(sink);
+        metrics.scrape(sink, Sight.whole());
 
         assertThat(allocatedBytes() - allocatedBefore).isLessThan(20_000_000);
         assertThat(sink.lines).isGreaterThan(40_000 * 6);
@@ -160,7 +161,7 @@ class ReplicaMetricsTest {
             sink.bytes = 0;
             long allocatedBefore = allocatedBytes();
             long startNanos = threads().getCurrentThreadCpuTime();
-            metrics.scrape(sink);
+            metrics.scrape(sink, Sight.whole());
             ms = Math.min(ms, TimeUnit.NANOSECONDS.toMillis(threads().getCurrentThreadCpuTime() - startNanos));
             garbage = Math.min(garbage, allocatedBytes() - allocatedBefore);
             plainMs = Math.min(plainMs, plainTextMs());

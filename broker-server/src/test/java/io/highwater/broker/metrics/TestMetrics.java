@@ -1,5 +1,6 @@
 package io.highwater.broker.metrics;
 
+import io.highwater.broker.inspection.Sight;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -13,7 +14,7 @@ public final class TestMetrics {
     /** What Prometheus would read. */
     public static String scrape(Metrics metrics) {
         ByteArrayOutputStream text = new ByteArrayOutputStream();
-        metrics.scrape((bytes, length) -> text.write(bytes, 0, length));
+        metrics.scrape((bytes, length) -> text.write(bytes, 0, length), Sight.whole());
         return text.toString(StandardCharsets.UTF_8);
     }
 }

@@ -2,6 +2,7 @@ package io.highwater.broker.replicas;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.highwater.broker.inspection.Sight;
 import io.highwater.broker.metrics.Metrics;
 import io.highwater.broker.metrics.TestMetrics;
 import io.highwater.broker.partition.Partition;
@@ -34,11 +35,13 @@ class ScrapeTest {
             metrics.replicas().watch(node.partitions::states, node.partitions::offlineCount);
             List<Errors> written = new ArrayList<>();
 
-            metrics.scrape((text, length) -> {
-                for (int partition = 0; partition < 2; partition++) {
-                    written.add(produceFromElsewhere(node, partition));
-                }
-            });
+            metrics.scrape(
+                    (text, length) -> {
+                        for (int partition = 0; partition < 2; partition++) {
+                            written.add(produceFromElsewhere(node, partition));
+                        }
+                    },
+                    Sight.whole());
 
             assertThat(written).isNotEmpty().containsOnly(Errors.NONE);
         }

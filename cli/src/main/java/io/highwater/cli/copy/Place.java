@@ -15,6 +15,11 @@ record Place(TopicIdPartition partition, long offset) implements Comparable<Plac
         return partition.topic();
     }
 
+    /** Known only by the id of its topic. */
+    Place withoutName() {
+        return new Place(new TopicIdPartition(partition.topicId(), partition.partition(), ""), offset);
+    }
+
     /** The same place in another topic of this name. */
     Place inTopic(Uuid topicId) {
         return new Place(new TopicIdPartition(topicId, partition.topicPartition()), offset);

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.TopicIdPartition;
@@ -55,8 +56,9 @@ public final class Redrive {
             ScatteredRecords records = new ScatteredRecords(reader);
             for (SentOriginals.Interrupted step : sent.interrupted()) {
                 NavigableMap<Place, DeadLetter> own = new TreeMap<>();
-                step.originals().stream()
-                        .filter(letters::containsKey)
+                Set<Place> originals = Set.copyOf(step.originals());
+                List.copyOf(letters.keySet()).stream()
+                        .filter(each -> originals.contains(each.withoutName()))
                         .forEach(each -> own.put(each, letters.remove(each)));
                 steps.repeat(step);
                 send(own, records, steps);

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The originals that runs of {@code redrive} have sent for one dead-letter topic, with an entry in the {@link
  * PositionTopic} for each step. Offsets in the dead-letter topic would not do: runs have different filters, letters repeat
- * an original, and one that is held back may be sent later. For one thread.
+ * an original, and one that is held back may be sent later. An entry has the ids of topics and no names, because all
+ * users of {@code redrive} can read it. For one thread.
  */
 final class SentOriginals {
     private final PositionTopic positions;
@@ -40,8 +41,7 @@ final class SentOriginals {
             entry.forEach((field, offsets) -> {
                 String[] words = field.split(":", -1);
                 if (words.length == 3) {
-                    var partition =
-                            new TopicIdPartition(Uuid.fromString(words[1]), Integer.parseInt(words[2]), words[0]);
+                    var partition = new TopicIdPartition(Uuid.fromString(words[1]), Integer.parseInt(words[2]), "");
                     offsets.forEach(offset -> originals.add(new Place(partition, offset)));
                 }
             });
@@ -56,7 +56,7 @@ final class SentOriginals {
     }
 
     boolean contains(Place original) {
-        String name = entryOf.get(original);
+        String name = entryOf.get(original.withoutName());
         unused.remove(name);
         return name != null;
     }
@@ -76,8 +76,8 @@ final class SentOriginals {
         Map<TopicIdPartition, List<RawRecord>> records = new HashMap<>();
         for (Place each : originals.keySet()) {
             records.computeIfAbsent(each.partition(), same -> new ArrayList<>()).add(originals.get(each));
-            String field = each.topic() + ":" + each.partition().topicId() + ":"
-                    + each.partition().partition();
+            String field =
+                    ":" + each.partition().topicId() + ":" + each.partition().partition();
             entry.computeIfAbsent(field, same -> new ArrayList<>()).add(each.offset());
         }
         sender.send(

@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.highwater.console.schema.DecodedField;
 import io.highwater.console.schema.JsonInput;
 import io.highwater.text.Phrases;
 import java.io.IOException;

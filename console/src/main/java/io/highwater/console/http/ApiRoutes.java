@@ -6,9 +6,11 @@ import io.highwater.broker.inspection.PartitionName;
 import io.highwater.broker.inspection.journal.JournalEntry;
 import io.highwater.broker.observe.http.AnswerThread;
 import io.highwater.broker.observe.http.BadRequestException;
+import io.highwater.broker.observe.http.ClientAccount;
 import io.highwater.broker.observe.http.HttpRoutes;
 import io.highwater.broker.observe.http.JsonAnswers;
 import io.highwater.broker.observe.http.Route;
+import io.highwater.broker.observe.http.Viewer;
 import io.highwater.console.step.ClusterSteps;
 import io.highwater.console.step.StepCommand;
 import io.highwater.console.view.ClusterView;
@@ -17,13 +19,14 @@ import io.highwater.console.view.EventCursor;
 import io.highwater.console.view.LintReport;
 import io.highwater.console.view.Selection;
 import io.highwater.console.view.TopicReport;
+import io.highwater.controlplane.ClusterImage;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -77,7 +80,7 @@ public final class ApiRoutes implements HttpRoutes {
                         "sort",
                         "topic",
                         "group"),
-                Route.get("/api/step", json(request -> () -> steps.on(StepCommand.LOOK, -1))),
+                Route.get("/api/step", json(request -> viewer -> steps.on(StepCommand.LOOK, -1))),
                 Route.post("/api/step/hold", json(this::stepCommand), "broker", "follower"),
                 Route.post("/api/step/release", json(this::stepCommand), "broker", "follower"),
                 Route.post("/api/step/expire", json(this::stepCommand), "broker"),
@@ -87,33 +90,37 @@ public final class ApiRoutes implements HttpRoutes {
 
     /** Checks a request on its event loop, and returns the work for the answer thread. */
     private interface Question {
-        Supplier<CompletionStage<?>> read(HttpServerRequest request) throws BadRequestException;
+        Function<Viewer, CompletionStage<?>> read(HttpServerRequest request) throws BadRequestException;
     }
 
     private Route.Handler json(Question question) {
         JsonAnswers answers = new JsonAnswers(thread);
-        return request -> answers.answer(request, question.read(request));
+        return request -> {
+            Viewer viewer = ClientAccount.of(request).viewer();
+            Function<Viewer, CompletionStage<?>> work = question.read(request);
+            answers.answer(request, () -> work.apply(viewer));
+        };
     }
 
-    private Supplier<CompletionStage<?>> cluster(HttpServerRequest request) throws BadRequestException {
+    private Function<Viewer, CompletionStage<?>> cluster(HttpServerRequest request) throws BadRequestException {
         Selection selection = selection(request, Selection.TOPIC_SORTS);
-        return () -> view.cluster(selection);
+        return viewer -> view.cluster(viewer, selection);
     }
 
-    private Supplier<CompletionStage<?>> usage(HttpServerRequest request) throws BadRequestException {
+    private Function<Viewer, CompletionStage<?>> usage(HttpServerRequest request) throws BadRequestException {
         Selection selection = selection(request, Selection.TOPIC_SORTS);
-        return () -> view.usage(selection);
+        return viewer -> view.usage(viewer, selection);
     }
 
-    private Supplier<CompletionStage<?>> groups(HttpServerRequest request) throws BadRequestException {
+    private Function<Viewer, CompletionStage<?>> groups(HttpServerRequest request) throws BadRequestException {
         Selection selection = selection(request, Selection.GROUP_SORTS);
-        return () -> view.groups(selection);
+        return viewer -> view.groups(viewer, selection);
     }
 
-    private Supplier<CompletionStage<?>> lint(HttpServerRequest request) throws BadRequestException {
+    private Function<Viewer, CompletionStage<?>> lint(HttpServerRequest request) throws BadRequestException {
         Selection selection = selection(request, List.of());
         int limit = (int) number(request, "limit", LintReport.MOST_FINDINGS, 0, LintReport.MOST_FINDINGS);
-        return () -> view.lint(selection, limit);
+        return viewer -> view.lint(viewer, selection, limit);
     }
 
     private static Selection selection(HttpServerRequest request, List<String> columns) throws BadRequestException {
@@ -130,19 +137,17 @@ public final class ApiRoutes implements HttpRoutes {
         return selection;
     }
 
-    private Supplier<CompletionStage<?>> topic(HttpServerRequest request) throws BadRequestException {
+    private Function<Viewer, CompletionStage<?>> topic(HttpServerRequest request) throws BadRequestException {
         String name = Route.part(request, 2);
         int from = (int) number(request, "from", 0, 0, Integer.MAX_VALUE - ClusterView.TOPIC_PAGE);
         requireTopic(name);
-        return () -> {
-            CompletionStage<Covered<TopicReport>> report = view.topic(name, from);
-            return report == null
-                    ? CompletableFuture.failedFuture(new BadRequestException(NOT_FOUND, "there is no topic " + name))
-                    : report;
+        return viewer -> {
+            CompletionStage<Covered<TopicReport>> report = view.topic(viewer, name, from);
+            return report == null ? CompletableFuture.failedFuture(missing(view.image(), "topic " + name)) : report;
         };
     }
 
-    private Supplier<CompletionStage<?>> partition(HttpServerRequest request) throws BadRequestException {
+    private Function<Viewer, CompletionStage<?>> partition(HttpServerRequest request) throws BadRequestException {
         String topic = Route.part(request, 2);
         String number = Route.part(request, 3);
         if (!number.matches("\\d{1,9}")) {
@@ -150,19 +155,19 @@ public final class ApiRoutes implements HttpRoutes {
         }
         requireTopic(topic);
         PartitionName name = new PartitionName(topic, Integer.parseInt(number));
-        if (!view.knows(name)) {
+        if (!knows(name)) {
             throw new BadRequestException(NOT_FOUND, "topic " + name.topic() + " has no partition " + name.partition());
         }
-        return () -> view.partition(name);
+        return viewer -> view.partition(viewer, name);
     }
 
-    private Supplier<CompletionStage<?>> events(HttpServerRequest request) throws BadRequestException {
+    private Function<Viewer, CompletionStage<?>> events(HttpServerRequest request) throws BadRequestException {
         String kind = kindParameter(request);
         Since since = since(request);
         int limit = (int) number(request, "limit", DEFAULT_EVENTS, 1, EventFilter.MOST);
         EventFilter filter = new EventFilter(partitionParameter(request), kind, -1, since.wallMs(), limit);
         int broker = brokerParameter(request, "broker");
-        return () -> view.events(filter, since.cursor(), broker);
+        return viewer -> view.events(viewer, filter, since.cursor(), broker);
     }
 
     private static Since since(HttpServerRequest request) throws BadRequestException {
@@ -189,9 +194,9 @@ public final class ApiRoutes implements HttpRoutes {
         return Stream.of(JournalEntry.Kind.values()).map(Enum::name);
     }
 
-    private Supplier<CompletionStage<?>> isrChanges(HttpServerRequest request) throws BadRequestException {
+    private Function<Viewer, CompletionStage<?>> isrChanges(HttpServerRequest request) throws BadRequestException {
         IsrFilter filter = new IsrFilter(partitionParameter(request), brokerParameter(request, "broker"));
-        return () -> view.isrChanges(filter);
+        return viewer -> view.isrChanges(viewer, filter);
     }
 
     private void live(HttpServerRequest request) throws BadRequestException {
@@ -232,13 +237,13 @@ public final class ApiRoutes implements HttpRoutes {
         return "/api/step/local?verb=" + command.verb() + "&follower=" + command.follower();
     }
 
-    private Supplier<CompletionStage<?>> stepHere(HttpServerRequest request) throws BadRequestException {
+    private Function<Viewer, CompletionStage<?>> stepHere(HttpServerRequest request) throws BadRequestException {
         int follower = (int) number(request, "follower", -1, -1, Integer.MAX_VALUE);
         StepCommand command = new StepCommand(String.valueOf(request.getParam("verb")), follower);
-        return () -> CompletableFuture.completedFuture(steps.here(command));
+        return viewer -> CompletableFuture.completedFuture(steps.here(command));
     }
 
-    private Supplier<CompletionStage<?>> stepCommand(HttpServerRequest request) throws BadRequestException {
+    private Function<Viewer, CompletionStage<?>> stepCommand(HttpServerRequest request) throws BadRequestException {
         String verb = Route.part(request, 2);
         if (!steps.isEnabled()) {
             throw new BadRequestException(FORBIDDEN, STEP_OFF);
@@ -252,7 +257,7 @@ public final class ApiRoutes implements HttpRoutes {
         if (verb.equals("release") && follower < 0) {
             throw new BadRequestException(BAD_REQUEST, "say whose fetch is to be released: ?follower=ID");
         }
-        return () -> steps.on(new StepCommand(verb, follower), leader).thenApply(report -> {
+        return viewer -> steps.on(new StepCommand(verb, follower), leader).thenApply(report -> {
             if (report == null) {
                 throw new CompletionException(new BadRequestException(
                         UNAVAILABLE, "broker " + leader + " does not answer; it may have done it, or not"));
@@ -261,9 +266,21 @@ public final class ApiRoutes implements HttpRoutes {
         });
     }
 
+    /** A node without metadata cannot say that something does not exist. */
+    static BadRequestException missing(ClusterImage image, String what) {
+        return image.isUnread()
+                ? new BadRequestException(
+                        UNAVAILABLE, "this node has not read the metadata yet, so it knows no " + what)
+                : new BadRequestException(NOT_FOUND, "there is no " + what);
+    }
+
+    private boolean knows(PartitionName name) {
+        return view.image().partition(name.topic(), name.partition()) != null;
+    }
+
     private void requireTopic(String name) throws BadRequestException {
-        if (!view.knowsTopic(name)) {
-            throw new BadRequestException(NOT_FOUND, "there is no topic " + name);
+        if (view.image().topic(name) == null) {
+            throw missing(view.image(), "topic " + name);
         }
     }
 
@@ -276,16 +293,16 @@ public final class ApiRoutes implements HttpRoutes {
         if (name == null) {
             throw new BadRequestException(BAD_REQUEST, text + " names no partition; one is TOPIC-NUMBER");
         }
-        if (!view.knows(name)) {
-            throw new BadRequestException(NOT_FOUND, "there is no partition " + name);
+        if (!knows(name)) {
+            throw missing(view.image(), "partition " + name);
         }
         return name;
     }
 
     private int brokerParameter(HttpServerRequest request, String parameter) throws BadRequestException {
         int id = (int) number(request, parameter, -1, 0, Integer.MAX_VALUE);
-        if (id >= 0 && !view.knowsBroker(id)) {
-            throw new BadRequestException(NOT_FOUND, "there is no broker " + id);
+        if (id >= 0 && view.image().broker(id) == null) {
+            throw missing(view.image(), "broker " + id);
         }
         return id;
     }

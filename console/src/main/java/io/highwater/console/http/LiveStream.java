@@ -2,6 +2,7 @@ package io.highwater.console.http;
 
 import io.highwater.broker.inspection.EventFilter;
 import io.highwater.broker.inspection.PartitionName;
+import io.highwater.broker.observe.http.Viewer;
 import io.highwater.console.view.ClusterReport;
 import io.highwater.console.view.ClusterView;
 import io.highwater.console.view.Covered;
@@ -39,6 +40,7 @@ final class LiveStream {
     private static final int FIRST_EVENTS = 200;
 
     private final ClusterView view;
+    private final Viewer viewer;
     private final Wanted wanted;
     private final Sink sink;
     private final LongSupplier monotonicMs;
@@ -84,8 +86,9 @@ final class LiveStream {
         void stillHere();
     }
 
-    LiveStream(ClusterView view, Wanted wanted, Sink sink, LongSupplier monotonicMs) {
+    LiveStream(ClusterView view, Viewer viewer, Wanted wanted, Sink sink, LongSupplier monotonicMs) {
         this.view = view;
+        this.viewer = viewer;
         this.wanted = wanted;
         this.since = wanted.since;
         this.sink = sink;
@@ -153,7 +156,7 @@ final class LiveStream {
     private CompletionStage<?> partitions() {
         long nowMs = nowMs();
         boolean all = nowMs - toldAllAtMs >= FULL_MS || told.isEmpty();
-        return view.partitions(wanted.partitions, periodMs() * 3 / 4).thenAccept(answer -> {
+        return view.partitions(viewer, wanted.partitions, periodMs() * 3 / 4).thenAccept(answer -> {
             List<PartitionReport> reports = answer.body().partitions();
             List<PartitionReport> news = new ArrayList<>();
             List<PartitionReport> nowTold = new ArrayList<>();
@@ -177,7 +180,7 @@ final class LiveStream {
         Since from = since;
         int limit = from.isForward() ? EventFilter.MOST : FIRST_EVENTS;
         EventFilter filter = new EventFilter(null, wanted.kind, -1, from.wallMs(), limit);
-        return view.events(filter, from.cursor(), -1).thenAccept(answer -> {
+        return view.events(viewer, filter, from.cursor(), -1).thenAccept(answer -> {
             EventsReport report = answer.body();
             EventCursor next = EventCursor.parse(report.next());
             since = next == null ? from : new Since(next, from.wallMs());
@@ -186,7 +189,7 @@ final class LiveStream {
     }
 
     private CompletionStage<?> cluster() {
-        return view.cluster(wanted.groups ? wanted.selection.onlyNames() : wanted.selection)
+        return view.cluster(viewer, wanted.groups ? wanted.selection.onlyNames() : wanted.selection)
                 .thenAccept(answer -> {
                     tell("cluster", answer, answer.body().isNewsAfter(toldCluster));
                     toldCluster = answer.body();
@@ -194,7 +197,7 @@ final class LiveStream {
     }
 
     private CompletionStage<?> groups() {
-        return view.groups(wanted.selection).thenAccept(answer -> {
+        return view.groups(viewer, wanted.selection).thenAccept(answer -> {
             tell("groups", answer, !answer.body().equals(toldGroups));
             toldGroups = answer.body();
         });

@@ -35,7 +35,11 @@ public final class LiveStreams {
         }
         ClientAccount client = ClientAccount.of(request);
         LiveStream stream = new LiveStream(
-                view, wanted, new EventStream(request.response(), client, thread), thread.clock()::monotonicMs);
+                view,
+                client.viewer(),
+                wanted,
+                new EventStream(request.response(), client, thread),
+                thread.clock()::monotonicMs);
         open.put(stream, address);
         Runnable endTicks = thread.every(stream.periodMs(), stream::tick);
         client.whenGone(() -> {

@@ -153,7 +153,7 @@ public final class RecordsRoute implements HttpRoutes {
         String name = Route.part(request, 2);
         TopicView topic = node.image().get().topic(name);
         if (topic == null) {
-            throw new BadRequestException(NOT_FOUND, "there is no topic " + name);
+            throw ApiRoutes.missing(node.image().get(), "topic " + name);
         }
         if (ClusterReport.isInternal(name)) {
             throw new BadRequestException(FORBIDDEN, "the records of Kafka's own topics are not shown");

@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
 
 /** {@code /api/settings/TOPIC}. {@link HttpRights} has checked that the user may describe them. Event loops. */
 public final class SettingsRoute implements HttpRoutes {
-    private static final int NOT_FOUND = 404;
 
     private final ConsoleContext node;
     private final JsonAnswers answers;
@@ -49,7 +48,7 @@ public final class SettingsRoute implements HttpRoutes {
         String topic = Route.part(request, 2);
         ClusterImage image = node.image().get();
         if (image.topic(topic) == null) {
-            throw new BadRequestException(NOT_FOUND, "there is no topic " + topic);
+            throw ApiRoutes.missing(image, "topic " + topic);
         }
         Map<String, String> own = image.config(new ConfigResource(ConfigResource.Type.TOPIC, topic));
         answers.answer(request, () -> CompletableFuture.completedFuture(settings(own)));

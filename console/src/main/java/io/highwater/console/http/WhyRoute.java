@@ -3,10 +3,10 @@ package io.highwater.console.http;
 import io.highwater.broker.observe.http.AnswerThread;
 import io.highwater.broker.observe.http.BadRequestException;
 import io.highwater.broker.observe.http.ClientAccount;
-import io.highwater.broker.observe.http.HttpRights;
 import io.highwater.broker.observe.http.HttpRoutes;
 import io.highwater.broker.observe.http.JsonAnswers;
 import io.highwater.broker.observe.http.Route;
+import io.highwater.broker.observe.http.Viewer;
 import io.highwater.console.step.ClusterSteps;
 import io.highwater.console.view.Shared;
 import io.highwater.console.why.Inquiry;
@@ -28,7 +28,7 @@ public final class WhyRoute implements HttpRoutes {
     private final Inquiry why;
     private final ClusterSteps steps;
     private final JsonAnswers answers;
-    private final Shared<WhyReport> cluster;
+    private final Shared<Inquiry.Answer> cluster;
 
     /** Answers are made on {@code thread}. */
     public WhyRoute(Inquiry why, ClusterSteps steps, AnswerThread thread) {
@@ -40,37 +40,31 @@ public final class WhyRoute implements HttpRoutes {
 
     @Override
     public List<Route> routes() {
-        return List.of(Route.get(HttpRights.WHY, this::ask, "group", "topic"));
+        return List.of(Route.get("/api/why", this::ask, "group", "topic"));
     }
 
     private void ask(HttpServerRequest request) throws BadRequestException {
         String group = request.getParam("group");
         String topic = request.getParam("topic");
         BooleanSupplier isGone = ClientAccount.of(request)::isGone;
-        boolean mayReadNotes = ClientAccount.of(request).mayReadNotes();
-        if (group != null && topic == null) {
-            answers.answer(
-                    request,
-                    () -> why.group(group, isGone)
-                            .thenApply(report -> found(report, "group " + group, mayReadNotes))
-                            .thenCompose(steps::explain));
-        } else if (topic != null && group == null) {
-            answers.answer(
-                    request,
-                    () -> why.topic(topic, isGone)
-                            .thenApply(report -> found(report, "topic " + topic, mayReadNotes))
-                            .thenCompose(steps::explain));
-        } else if (topic == null) {
-            answers.answer(request, () -> cluster.get(() -> why.cluster().thenCompose(steps::explain)));
-        } else {
+        Viewer viewer = ClientAccount.of(request).viewer();
+        if (group != null && topic != null) {
             throw new BadRequestException(BAD_REQUEST, "ask /api/why, /api/why?group=NAME or /api/why?topic=NAME");
         }
+        answers.answer(
+                request,
+                () -> (group != null
+                                ? why.group(group, isGone)
+                                : topic != null ? why.topic(topic, isGone) : cluster.get(why::cluster))
+                        .thenCompose(answer -> viewer.<@Nullable WhyReport>sees(answer::seenBy))
+                        .thenApply(report -> found(report, group != null ? "group " + group : "topic " + topic))
+                        .thenCompose(steps::explain));
     }
 
-    private static WhyReport found(@Nullable WhyReport report, String subject, boolean mayReadNotes) {
+    private static WhyReport found(@Nullable WhyReport report, String subject) {
         if (report == null) {
             throw new CompletionException(new BadRequestException(NOT_FOUND, "there is no " + subject));
         }
-        return mayReadNotes ? report : report.withoutNotes();
+        return report;
     }
 }

@@ -9,11 +9,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a schema registry makes of a record. A part without a schema is null.
  *
+ * @param field what a saved line has as {@link DecodedField}; null if a part is cut
  * @param isCounted whether the search counts the record as one that cannot be decoded
  * @param counted how many the step has counted so far, with this one
  */
-public record Decodings(@Nullable Part key, @Nullable Part value, boolean isCounted, long counted) {
-    static final Decodings NONE = new Decodings(null, null, false, 0);
+public record Decodings(
+        @Nullable Part key, @Nullable Part value, @Nullable String field, boolean isCounted, long counted) {
+    static final Decodings NONE = new Decodings(null, null, null, false, 0);
 
     /**
      * Either JSON on one line, or a clause that says why there is none.

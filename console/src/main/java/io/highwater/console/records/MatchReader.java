@@ -3,6 +3,7 @@ package io.highwater.console.records;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.highwater.console.schema.Decoded;
+import io.highwater.console.schema.DecodedField;
 import io.highwater.console.schema.RecordDecoder;
 import io.highwater.storage.validation.RecordPreview;
 import io.highwater.storage.validation.RecordPreview.Part;
@@ -13,6 +14,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiPredicate;
@@ -84,12 +86,17 @@ final class MatchReader {
         Decoded value = schemas.decode(false, bytes(record.value()), bytes(record.key()), named);
         boolean isCounted = hasFailed(Field.VALUE, value) || hasFailed(Field.KEY, key);
         undecoded += isCounted ? 1 : 0;
-        RecordPreview.Match match =
-                find(Field.KEY, key).or(() -> find(Field.VALUE, value)).orElse(record.match());
+        RecordPreview.Match match = find(Field.KEY, key)
+                .or(() -> find(Field.VALUE, value))
+                .or(() -> asStored(record, key, value))
+                .orElse(null);
         if (match == null && filter.finder() != null) {
             return true;
         }
         List<RecordPreview.Header> headers = record.headers();
+        Decodings.Part keyText = Decodings.Part.of(key, limits.keyBytes());
+        Decodings.Part valueText = Decodings.Part.of(value, limits.valueBytes());
+        boolean isCut = (keyText != null && keyText.cut()) || (valueText != null && valueText.cut());
         return found.test(
                 new RecordPreview(
                         record.offset(),
@@ -101,10 +108,37 @@ final class MatchReader {
                         record.headerCount(),
                         match),
                 new Decodings(
-                        Decodings.Part.of(key, limits.keyBytes()),
-                        Decodings.Part.of(value, limits.valueBytes()),
+                        keyText,
+                        valueText,
+                        isCut ? null : Objects.toString(DecodedField.of(key, value, false), null),
                         isCounted,
                         undecoded));
+    }
+
+    /** A part that is decoded matches only as its JSON. The reader has stopped at the first match, so the search goes on behind it. */
+    private Optional<RecordPreview.Match> asStored(
+            RecordPreview record, @Nullable Decoded key, @Nullable Decoded value) {
+        RecordPreview.Match first = record.match();
+        if (first == null || first.field() == Field.HEADER || !hasJson(first.field() == Field.KEY ? key : value)) {
+            return Optional.ofNullable(first);
+        }
+        Optional<RecordPreview.Match> found = hasJson(value) ? Optional.empty() : find(Field.VALUE, record.value());
+        for (int at = 0; found.isEmpty() && at < record.headers().size(); at++) {
+            RecordPreview.Header header = record.headers().get(at);
+            int index = at;
+            found = find(Field.HEADER, header.key())
+                    .or(() -> find(Field.HEADER, header.value()))
+                    .map(match -> new RecordPreview.Match(Field.HEADER, index, match.excerpt()));
+        }
+        return found;
+    }
+
+    private static boolean hasJson(@Nullable Decoded part) {
+        return part != null && part.json() != null;
+    }
+
+    private Optional<RecordPreview.Match> find(Field field, @Nullable Part part) {
+        return part == null ? Optional.empty() : previews.find(field, Utils.toArray(part.start()));
     }
 
     private boolean hasFailed(Field field, @Nullable Decoded part) {

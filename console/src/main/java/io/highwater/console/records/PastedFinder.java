@@ -33,6 +33,9 @@ final class PastedFinder implements Finder {
 
     private static final int MAX_NAMES = 4;
 
+    /** A name and a value, each with or without quotes. */
+    private static final Pattern FIELD = Pattern.compile("(\"?)([^\"\\s:=]+)\\1\\s*[:=]\\s*(\"?)([^\"]+)\\3");
+
     private final List<Finder> readings;
     private final List<Header> headers;
     private final boolean ignoresCase;
@@ -43,7 +46,7 @@ final class PastedFinder implements Finder {
     PastedFinder(String pasted, Matching matching) {
         String text = trimmed(pasted).isEmpty() ? pasted : trimmed(pasted);
         ignoresCase = matching == Matching.SHOWN_IN_ANY_CASE;
-        readings = readings(text, matching);
+        readings = withFields(text, matching);
         headers = END_OF_NAME
                 .matcher(text)
                 .results()
@@ -105,6 +108,28 @@ final class PastedFinder implements Finder {
                             && Character.toLowerCase(stored) == Character.toLowerCase(name[i]));
         }
         return isSame;
+    }
+
+    /** In JSON, {@code id: 4711} is a whole field, and {@code "id": 4711} is not the beginning of 47110. */
+    private static List<Finder> withFields(String text, Matching matching) {
+        Matcher field = FIELD.matcher(text);
+        if (!field.matches()) {
+            return readings(text, matching);
+        }
+        String name = '"' + field.group(2) + "\":";
+        String value = field.group(4);
+        boolean isBeginning = !field.group(1).isEmpty() && value.matches("-?[\\d.]+");
+        return Stream.concat(
+                        Stream.of('"' + value + '"', value + ",", value + "}")
+                                .limit(field.group(3).isEmpty() ? 3 : 1)
+                                .<Finder>map(whole -> new Where(
+                                        new PartFinder(name + whole, matching),
+                                        (part, found) -> PartText.beginsAsJson(part))),
+                        readings(text, matching).stream()
+                                .map(each -> isBeginning
+                                        ? new Where(each, (part, found) -> !PartText.beginsAsJson(part))
+                                        : each))
+                .toList();
     }
 
     private static List<Finder> readings(String text, Matching matching) {

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param transaction null unless it is {@code transactional}
  * @param decodedKey null without a schema registry, or if the key has no schema; as {@code decodedValue}
+ * @param decodedField for the page, which saves it
  * @param headers the first ones of {@code headerCount}
  * @param match null if no text was looked for
  */
@@ -30,6 +31,7 @@ public record ShownRecord(
         @Nullable Part value,
         @JsonInclude(JsonInclude.Include.NON_NULL) Decodings.@Nullable Part decodedKey,
         @JsonInclude(JsonInclude.Include.NON_NULL) Decodings.@Nullable Part decodedValue,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String decodedField,
         List<Header> headers,
         int headerCount,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Match match) {
@@ -87,6 +89,7 @@ public record ShownRecord(
                 part(read.value(), form),
                 found.decodings().key(),
                 found.decodings().value(),
+                form == RecordQuery.Matching.STORED ? null : found.decodings().field(),
                 read.headers().stream()
                         .map(header -> new Header(part(header.key(), form), part(header.value(), form)))
                         .toList(),

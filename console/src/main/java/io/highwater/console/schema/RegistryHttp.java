@@ -64,6 +64,10 @@ final class RegistryHttp implements AutoCloseable {
         socketsMs = clock.monotonicMs();
     }
 
+    boolean isShared(String subject) {
+        return settings.sharedSubjects.matcher(subject).matches();
+    }
+
     boolean isApicurio() {
         return APICURIO.matcher(settings.servers.getFirst().address()).find();
     }

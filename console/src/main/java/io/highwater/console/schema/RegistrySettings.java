@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.SslConfigs;
@@ -33,6 +34,9 @@ public final class RegistrySettings {
 
     /** For a whole answer. */
     final int readTimeoutMs;
+
+    /** The subjects whose schemas the page may use for any topic. */
+    final Pattern sharedSubjects;
 
     private final String prefix;
     private final Map<String, String> unread;
@@ -55,6 +59,7 @@ public final class RegistrySettings {
         unread = new TreeMap<>(given);
         connectTimeoutMs = timeoutMs("http.connect.timeout.ms");
         readTimeoutMs = timeoutMs("http.read.timeout.ms");
+        sharedSubjects = pattern("shared.subjects");
         Map<String, String> login = login();
         for (String url : take("url").split(",", -1)) {
             servers.add(server(url.strip(), login));
@@ -66,6 +71,14 @@ public final class RegistrySettings {
         }
         for (String name : unread.keySet()) {
             refuseIf(true, name, "is not supported");
+        }
+    }
+
+    private Pattern pattern(String name) {
+        try {
+            return Pattern.compile(take(name));
+        } catch (PatternSyntaxException e) {
+            throw new ConfigException(prefix + name + " is no regular expression: " + e.getDescription());
         }
     }
 

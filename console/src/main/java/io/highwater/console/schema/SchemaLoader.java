@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -76,7 +77,11 @@ final class SchemaLoader {
     @Nullable
     Loaded load(Lookup lookup, @Nullable Loaded earlier) throws IOException {
         if (lookup.id() != null) {
-            SchemaId id = usual(lookup.id());
+            SchemaId id = usual(lookup.id(), lookup.subject());
+            if (use == SchemaRegistry.Use.SHOWING && !isListed(id, lookup.subject())) {
+                throw new UndecodableException.Absent(
+                        id + " for this topic, nor in highwater.schema.registry.shared.subjects");
+            }
             return parse(
                     id,
                     answer(
@@ -104,10 +109,48 @@ final class SchemaLoader {
         return parse(SchemaId.of(answer.id), answer, earlier);
     }
 
+    /** Under the subject of the topic's keys or values, under one of TOPIC-RECORD, or under a shared one. */
+    private boolean isListed(SchemaId id, String own) throws IOException {
+        String query = "?deleted=true&subject=" + encoded(own);
+        JsonNode ids = id.guid() == null ? null : tree(id.path() + "/ids");
+        Pattern ofTopic = Pattern.compile(
+                "(" + CONTEXT + ")?" + Pattern.quote(own.substring(0, own.lastIndexOf('-'))) + "-[^-]+");
+        for (long number : id.guid() == null ? List.of(id.number()) : longs(ids, each -> each.path("id"))) {
+            JsonNode versions = tree(SchemaId.of(number).path() + "/versions" + query);
+            if (versions != null
+                    && versions.valueStream()
+                            .map(each -> each.path("subject").asText("-"))
+                            .anyMatch(subject -> ofTopic.matcher(subject).matches() || http.isShared(subject))) {
+                return true;
+            }
+        }
+        return id.guid() == null && isOnlyVersion(id.number(), own);
+    }
+
+    /** Whether the subject has one version, with this id. */
+    private boolean isOnlyVersion(long id, String subject) throws IOException {
+        String versions = "/subjects/" + encoded(subject) + "/versions";
+        List<Long> all = longs(tree(versions), each -> each);
+        JsonNode only = all.size() == 1 ? tree(versions + "/" + all.getFirst()) : null;
+        return only != null && only.path("id").asLong() == id;
+    }
+
+    private static List<Long> longs(@Nullable JsonNode list, UnaryOperator<JsonNode> number) {
+        return list == null
+                ? List.of()
+                : list.valueStream()
+                        .map(number)
+                        .map(JsonNode::asLong)
+                        .limit(MAX_REFERENCES)
+                        .toList();
+    }
+
     /** Only Apicurio's own interface knows its global ids. */
-    private SchemaId usual(SchemaId id) throws IOException {
+    private SchemaId usual(SchemaId id, String subject) throws IOException {
         if (id.kind() == SchemaId.Kind.USUAL) {
             return id;
+        } else if (id.kind() == SchemaId.Kind.EITHER && !http.isApicurio() && isOnlyVersion(id.number(), subject)) {
+            return SchemaId.of(id.number());
         }
         JsonNode found =
                 http.isApicurio() ? tree(RegistryHttp.OF_APICURIO + "/search/versions?globalId=" + id.number()) : null;

@@ -32,6 +32,8 @@ public final class SchemaRegistry implements AutoCloseable {
     /** What the schemas are for. */
     public enum Use {
         DECODING,
+        /** Decoding for others, who may not have the login: only with schemas that are listed for their topic. */
+        SHOWING,
         ENCODING
     }
 

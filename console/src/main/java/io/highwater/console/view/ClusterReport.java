@@ -64,7 +64,7 @@ public record ClusterReport(
      * @param partitions how many it has
      * @param replicationFactor the fewest copies that a partition has, without those that a move is adding
      * @param maxReplicationFactor the most
-     * @param minInsyncReplicas fewer refuse acks=all
+     * @param minInsyncReplicas fewer refuse acks=all; -1 if it is hidden
      * @param underReplicated partitions that miss replicas in the ISR
      * @param atMinIsr partitions with a leader where one more failure stops writes with acks=all
      * @param underMinIsr partitions with a leader that refuse such writes
@@ -80,7 +80,21 @@ public record ClusterReport(
             int underReplicated,
             int atMinIsr,
             int underMinIsr,
-            int offline) {}
+            int offline) {
+        TopicState withoutSettings() {
+            return new TopicState(
+                    name,
+                    internal,
+                    partitions,
+                    replicationFactor,
+                    maxReplicationFactor,
+                    -1,
+                    underReplicated,
+                    atMinIsr,
+                    underMinIsr,
+                    offline);
+        }
+    }
 
     /**
      * The sums of {@link TopicState}'s counts.
@@ -111,6 +125,10 @@ public record ClusterReport(
                             .map(TopicState::name)
                             .toList());
         }
+    }
+
+    ClusterReport with(List<TopicState> others) {
+        return new ClusterReport(clusterId, brokerId, controller, metadataOffset, brokers, totals, more, others);
     }
 
     /** The same with the first of these topics. */

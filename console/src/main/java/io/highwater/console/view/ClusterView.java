@@ -17,6 +17,7 @@ import io.highwater.broker.inspection.NodeQuery;
 import io.highwater.broker.inspection.PartitionName;
 import io.highwater.broker.inspection.TopicAcks;
 import io.highwater.broker.inspection.journal.IsrChange;
+import io.highwater.broker.observe.http.Viewer;
 import io.highwater.broker.observe.lint.DurabilityLint;
 import io.highwater.broker.observe.lint.LintFinding;
 import io.highwater.broker.observe.status.BrokerStatus;
@@ -58,6 +59,7 @@ public final class ClusterView {
 
     private final BrokerStatus self;
     private final Peers peers;
+    private final Peers leaders;
     private final Supplier<ClusterImage> image;
     private final IntSupplier controllerId;
     private final TopicSettings settings;
@@ -68,7 +70,8 @@ public final class ClusterView {
     private final Shared<Covered<UsageReport>> usage;
     private final Shared<Covered<LintReport>> lint;
     private final SelectionCache<List<TopicState>> selectedTopics = new SelectionCache<>();
-    private final SelectionCache<CompletionStage<Covered<GroupsReport>>> selectedGroups = new SelectionCache<>();
+    private final SelectionCache<Covered<GroupsReport>> selectedGroups = new SelectionCache<>();
+    private final SelectionCache<CompletionStage<Covered<GroupsReport>>> foundGroups = new SelectionCache<>();
     private final UsageMeter meter = new UsageMeter();
     private final SummaryCache summaries = new SummaryCache();
     private final RecentReports reports;
@@ -76,6 +79,7 @@ public final class ClusterView {
     /**
      * Asks nothing yet.
      *
+     * @param leaders answer questions that have only positions
      * @param image the newest
      * @param controllerId the active controller, -1 if it is not known
      * @param merging where answers are put together
@@ -83,6 +87,7 @@ public final class ClusterView {
     public ClusterView(
             BrokerStatus self,
             Peers peers,
+            Peers leaders,
             Supplier<ClusterImage> image,
             IntSupplier controllerId,
             TopicSettings settings,
@@ -90,6 +95,7 @@ public final class ClusterView {
             Executor merging) {
         this.self = self;
         this.peers = peers;
+        this.leaders = leaders;
         this.image = image;
         this.controllerId = controllerId;
         this.settings = settings;
@@ -108,18 +114,34 @@ public final class ClusterView {
         this.reports = new RecentReports(this::reportsOn, self.clock());
     }
 
+    /** Each answer passes here, before its list is selected and cut. */
+    private <T extends Record> CompletionStage<Covered<T>> shown(Viewer viewer, CompletionStage<Covered<T>> whole) {
+        return whole.thenCompose(all -> viewer.sees(sight -> new VisibleReports(sight).of(all)))
+                .thenApplyAsync(
+                        seen -> {
+                            ClusterImage now = image.get();
+                            return !now.isUnread()
+                                    ? seen
+                                    : new Covered<>(
+                                            seen.body(),
+                                            new Gaps()
+                                                    .unread(now)
+                                                    .and(seen.coverage())
+                                                    .at(seen.coverage().wallMs()));
+                        },
+                        merging);
+    }
+
     /** All brokers, the totals of all topics, and the selected topics. */
-    public CompletionStage<Covered<ClusterReport>> cluster(Selection selection) {
+    public CompletionStage<Covered<ClusterReport>> cluster(Viewer viewer, Selection selection) {
         CompletionStage<Map<String, TopicUsage>> sizes = TopicLists.sortsByUsage(selection)
                 ? allUsage().thenApply(all -> TopicLists.byName(all.body()))
                 : CompletableFuture.completedFuture(Map.of());
-        return summary().thenCombine(sizes, (summary, used) -> {
-            ClusterReport all = summary.report();
-            List<TopicState> selected = select(all, used, selection);
-            ClusterReport listed = all.listing(selected);
-            Gaps gaps =
-                    new Gaps().metadata(all.controller()).cut(listed.topics().size(), selected.size(), "topics");
-            return new Covered<>(listed, gaps.at(wallClockMs.getAsLong() - summary.ageMs()));
+        return shown(viewer, summary()).thenCombine(sizes, (all, used) -> {
+            List<TopicState> selected = select(all.body(), used, selection);
+            ClusterReport listed = all.body().listing(selected);
+            Gaps gaps = new Gaps().and(all.coverage()).cut(listed.topics().size(), selected.size(), "topics");
+            return new Covered<>(listed, gaps.at(all.coverage().wallMs()));
         });
     }
 
@@ -128,7 +150,7 @@ public final class ClusterView {
         return TopicLists.sortsByUsage(selection) ? selecting.get() : selectedTopics.get(all, selection, selecting);
     }
 
-    private CompletionStage<SummaryCache.Aged> summary() {
+    private CompletionStage<Covered<ClusterReport>> summary() {
         return askAll(InspectionRequest.NOTHING).thenApply(answers -> {
             ClusterImage now = image.get();
             ClusterSummary.Late late = new ClusterSummary.Late(new TreeSet<>(), new TreeSet<>());
@@ -141,31 +163,24 @@ public final class ClusterView {
                 }
             }
             int controller = controllerId.getAsInt();
-            return summaries.get(
+            SummaryCache.Aged aged = summaries.get(
                     now,
                     controller,
                     late,
                     () -> new ClusterSummary(now, settings).report(self.clusterId(), self.nodeId(), controller, late));
+            return new Covered<>(
+                    aged.report(),
+                    new Gaps().metadata(aged.report().controller()).at(wallClockMs.getAsLong() - aged.ageMs()));
         });
     }
 
-    /** Whether there is such a topic, as far as this broker knows. */
-    public boolean knowsTopic(String topic) {
-        return image.get().topic(topic) != null;
-    }
-
-    /** Whether there is such a partition, as far as this broker knows. */
-    public boolean knows(PartitionName name) {
-        return image.get().partition(name.topic(), name.partition()) != null;
-    }
-
-    /** Whether there is such a broker, as far as this one knows. */
-    public boolean knowsBroker(int id) {
-        return image.get().broker(id) != null;
+    /** The newest that this broker has. */
+    public ClusterImage image() {
+        return image.get();
     }
 
     /** {@link #TOPIC_PAGE} partitions of a topic, from that one on; null if there is no such topic. */
-    public @Nullable CompletionStage<Covered<TopicReport>> topic(String name, int from) {
+    public @Nullable CompletionStage<Covered<TopicReport>> topic(Viewer viewer, String name, int from) {
         TopicView topic = image.get().topic(name);
         if (topic == null) {
             return null;
@@ -176,18 +191,24 @@ public final class ClusterView {
             page.add(new PartitionName(name, index));
         }
         long askedMs = wallClockMs.getAsLong();
-        return reportsOn(page)
-                .thenApply(reports -> new Covered<>(
-                        new TopicReport(name, count, from + TOPIC_PAGE < count, reports),
-                        gapsOf(reports).cut(reports.size(), count, "partitions").at(askedMs)));
+        return shown(
+                viewer,
+                reportsOn(page)
+                        .thenApply(reports -> new Covered<>(
+                                new TopicReport(name, count, from + TOPIC_PAGE < count, reports),
+                                gapsOf(reports)
+                                        .cut(reports.size(), count, "partitions")
+                                        .at(askedMs))));
     }
 
     /** One partition; if it does not exist, its error says so. */
-    public CompletionStage<Covered<PartitionReport>> partition(PartitionName name) {
+    public CompletionStage<Covered<PartitionReport>> partition(Viewer viewer, PartitionName name) {
         long askedMs = wallClockMs.getAsLong();
-        return reportsOn(List.of(name))
-                .thenApply(
-                        reports -> new Covered<>(reports.get(0), gapsOf(reports).at(askedMs)));
+        return shown(
+                viewer,
+                reportsOn(List.of(name))
+                        .thenApply(reports ->
+                                new Covered<>(reports.get(0), gapsOf(reports).at(askedMs))));
     }
 
     private Gaps gapsOf(List<PartitionReport> reports) {
@@ -232,17 +253,19 @@ public final class ClusterView {
     public record Partitions(List<PartitionReport> partitions) {}
 
     /** In their order, for an open page, which may get what another page has asked for at most {@code maxAgeMs} ago. */
-    public CompletionStage<Covered<Partitions>> partitions(List<PartitionName> names, long maxAgeMs) {
+    public CompletionStage<Covered<Partitions>> partitions(Viewer viewer, List<PartitionName> names, long maxAgeMs) {
         long oldestMs = wallClockMs.getAsLong() - maxAgeMs;
-        return reports.get(image.get(), names, maxAgeMs)
-                .thenApply(found ->
-                        new Covered<>(new Partitions(found), gapsOf(found).at(oldestMs)));
+        return shown(
+                viewer,
+                reports.get(image.get(), names, maxAgeMs)
+                        .thenApply(found -> new Covered<>(
+                                new Partitions(found), gapsOf(found).at(oldestMs))));
     }
 
     private PartitionReport report(ClusterImage now, PartitionName name, Map<Integer, ReplicaAnswer> replicas) {
         PartitionView partition = now.partition(name.topic(), name.partition());
         return partition == null
-                ? PartitionReport.missing(name)
+                ? PartitionReport.missing(name, "there is no partition " + name)
                 : new PartitionMerge(
                                 partition,
                                 settings.minInsyncReplicas(now, name.topic()),
@@ -260,7 +283,8 @@ public final class ClusterView {
      *     one
      * @param broker of that one only; -1 for all
      */
-    public CompletionStage<Covered<EventsReport>> events(EventFilter filter, @Nullable EventCursor cursor, int broker) {
+    public CompletionStage<Covered<EventsReport>> events(
+            Viewer viewer, EventFilter filter, @Nullable EventCursor cursor, int broker) {
         long askedMs = wallClockMs.getAsLong();
         ClusterImage now = image.get();
         boolean forward = cursor != null || filter.sinceWallMs() > 0;
@@ -271,7 +295,7 @@ public final class ClusterView {
                 requests.put(id, InspectionRequest.events(filter.from(forward ? from.number(id) : -1)));
             }
         }
-        return ask(now, requests).thenApply(answers -> {
+        return shown(viewer, ask(now, requests).thenApply(answers -> {
             Map<Integer, EventPage> pages = new TreeMap<>();
             answers.forEach((id, answer) -> {
                 if (answer.events() != null) {
@@ -283,7 +307,7 @@ public final class ClusterView {
                     .silent(requests.keySet(), pages.keySet(), "events may be missing")
                     .when(report.more(), forward ? "Later events follow." : "Older events are not listed.");
             return new Covered<>(report, gaps.at(askedMs));
-        });
+        }));
     }
 
     /** By partition and broker. */
@@ -293,13 +317,15 @@ public final class ClusterView {
      * Which replicas left the ISR, how often and for how long; what the leader says counts more than what others have
      * seen.
      */
-    public CompletionStage<Covered<Changes>> isrChanges(IsrFilter filter) {
+    public CompletionStage<Covered<Changes>> isrChanges(Viewer viewer, IsrFilter filter) {
         long askedMs = wallClockMs.getAsLong();
-        return askAll(InspectionRequest.isrChanges(filter))
-                .thenApply(answers -> new Covered<>(
-                        new Changes(IsrChangeMerge.merge(answers)),
-                        silent(answers.keySet(), "changes or their reasons may be missing")
-                                .at(askedMs)));
+        return shown(
+                viewer,
+                askAll(InspectionRequest.isrChanges(filter))
+                        .thenApply(answers -> new Covered<>(
+                                new Changes(IsrChangeMerge.merge(answers)),
+                                silent(answers.keySet(), "changes or their reasons may be missing")
+                                        .at(askedMs))));
     }
 
     private Gaps silent(Set<Integer> answered, String effect) {
@@ -308,18 +334,25 @@ public final class ClusterView {
     }
 
     /** The selected groups and how far they lag. */
-    public CompletionStage<Covered<GroupsReport>> groups(Selection selection) {
-        return groups.get(() -> askForGroups(null))
-                .thenCompose(all -> selectedGroups.get(all, selection, () -> selectGroups(all, selection)));
+    public CompletionStage<Covered<GroupsReport>> groups(Viewer viewer, Selection selection) {
+        return shown(viewer, groups.get(() -> askForGroups(null)))
+                .thenCompose(all -> all.body().more()
+                                && (selection.group() != null
+                                        || !selection.filter().isEmpty())
+                        ? searchGroups(viewer, all, selection)
+                        : CompletableFuture.completedFuture(
+                                selectedGroups.get(all, selection, () -> GroupMerge.select(all, selection))));
     }
 
     /** If not all groups were read, the coordinators look for the wanted names. */
-    private CompletionStage<Covered<GroupsReport>> selectGroups(Covered<GroupsReport> all, Selection selection) {
-        if (!all.body().more()
-                || (selection.group() == null && selection.filter().isEmpty())) {
-            return CompletableFuture.completedFuture(GroupMerge.select(all, selection));
-        }
-        return askForGroups(new GroupNames(selection.group(), selection.filter()))
+    private CompletionStage<Covered<GroupsReport>> searchGroups(
+            Viewer viewer, Covered<GroupsReport> all, Selection selection) {
+        return shown(
+                        viewer,
+                        foundGroups.get(
+                                all.coverage(),
+                                selection,
+                                () -> askForGroups(new GroupNames(selection.group(), selection.filter()))))
                 .thenApply(named -> {
                     GroupsReport found = named.body();
                     GroupsReport report = new GroupsReport(
@@ -365,9 +398,13 @@ public final class ClusterView {
                 }
             }
         }
-        Map<Integer, InspectionRequest> requests = new HashMap<>();
-        byLeader.forEach((leader, positions) -> requests.put(leader, InspectionRequest.positions(positions)));
-        return ask(now, requests).thenApply(answers -> {
+        Map<Integer, CompletionStage<@Nullable InspectionResponse>> asked = new HashMap<>();
+        byLeader.forEach((id, positions) -> {
+            BrokerView leader = now.broker(id);
+            InspectionRequest request = InspectionRequest.positions(positions);
+            asked.put(id, leader == null || id == self.nodeId() ? ask(now, id, request) : leaders.ask(leader, request));
+        });
+        return BrokerAnswers.all(asked, merging).thenApply(answers -> {
             Map<PartitionName, LogRange> ranges = new HashMap<>();
             for (InspectionResponse answer : answers.values()) {
                 for (Unread unread : answer.unread()) {
@@ -379,11 +416,11 @@ public final class ClusterView {
     }
 
     /** The sizes and rates of the topics that {@link #cluster} lists, and the free space of brokers. */
-    public CompletionStage<Covered<UsageReport>> usage(Selection selection) {
-        return allUsage().thenCombine(summary(), (all, summary) -> {
+    public CompletionStage<Covered<UsageReport>> usage(Viewer viewer, Selection selection) {
+        return shown(viewer, allUsage()).thenCombine(shown(viewer, summary()), (all, summary) -> {
             Map<String, TopicUsage> used = TopicLists.byName(all.body());
-            List<TopicState> selected = select(summary.report(), used, selection);
-            ClusterReport listed = summary.report().listing(selected);
+            List<TopicState> selected = select(summary.body(), used, selection);
+            ClusterReport listed = summary.body().listing(selected);
             List<TopicUsage> topics = listed.topics().stream()
                     .flatMap(topic -> Stream.ofNullable(used.get(topic.name())))
                     .toList();
@@ -416,27 +453,30 @@ public final class ClusterView {
     }
 
     /** The oldest open transactions that coordinators know. */
-    public CompletionStage<Covered<TransactionsReport>> transactions() {
+    public CompletionStage<Covered<TransactionsReport>> transactions(Viewer viewer) {
         long askedMs = wallClockMs.getAsLong();
-        return transactions.get(() -> askAll(InspectionRequest.openTransactions())
-                .thenApply(answers -> {
-                    TransactionsReport report = TransactionMerge.merge(answers);
-                    Gaps gaps = new Gaps()
-                            .coordinators(
-                                    image.get(),
-                                    Topic.TRANSACTION_STATE_TOPIC_NAME,
-                                    Gaps.ready(answers),
-                                    "transactions")
-                            .when(
-                                    report.more(),
-                                    "Only the oldest " + report.transactions().size() + " transactions are listed.");
-                    return new Covered<>(report, gaps.at(askedMs));
-                }));
+        return shown(
+                viewer,
+                transactions.get(() -> askAll(InspectionRequest.openTransactions())
+                        .thenApply(answers -> {
+                            TransactionsReport report = TransactionMerge.merge(answers);
+                            Gaps gaps = new Gaps()
+                                    .coordinators(
+                                            image.get(),
+                                            Topic.TRANSACTION_STATE_TOPIC_NAME,
+                                            Gaps.ready(answers),
+                                            "transactions")
+                                    .when(
+                                            report.more(),
+                                            "Only the oldest "
+                                                    + report.transactions().size() + " transactions are listed.");
+                            return new Covered<>(report, gaps.at(askedMs));
+                        })));
     }
 
     /** What makes records less safe than they could be: at most {@code limit} findings whose topics match. */
-    public CompletionStage<Covered<LintReport>> lint(Selection selection, int limit) {
-        return lint.get(this::allFindings).thenApply(all -> {
+    public CompletionStage<Covered<LintReport>> lint(Viewer viewer, Selection selection, int limit) {
+        return shown(viewer, lint.get(this::allFindings)).thenApply(all -> {
             List<LintFinding> matching = all.body().findings().stream()
                     .filter(each -> selection.matches(Objects.requireNonNullElse(each.topic(), "")))
                     .toList();

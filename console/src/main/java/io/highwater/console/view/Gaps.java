@@ -4,8 +4,8 @@ import io.highwater.broker.inspection.InspectionResponse;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.controlplane.TopicView;
-import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -15,7 +15,13 @@ import java.util.stream.Collectors;
 
 /** Collects the sentences of a {@link Coverage}. Each method adds one only if something is missing. One thread. */
 public final class Gaps {
-    private final List<String> sentences = new ArrayList<>();
+    private final Set<String> sentences = new LinkedHashSet<>();
+    private boolean isFiltered;
+
+    /** A node that has read no metadata knows nothing of the cluster. */
+    public Gaps unread(ClusterImage image) {
+        return when(image.isUnread(), "This node has not read the metadata yet, so it knows nothing of the cluster.");
+    }
 
     /** For an answer that rests on this node's metadata. The controller is -1 if none is known. */
     public Gaps metadata(int controller) {
@@ -43,7 +49,7 @@ public final class Gaps {
     Gaps coordinators(ClusterImage image, String stateTopic, Set<Integer> ready, String things) {
         TopicView topic = image.topic(stateTopic);
         if (topic == null) {
-            return when(image.offset() < 0, "This node has not read the metadata yet.");
+            return unread(image);
         }
         Set<Integer> missing = topic.partitions().stream()
                 .map(PartitionView::leader)
@@ -80,13 +86,14 @@ public final class Gaps {
         return this;
     }
 
-    Gaps and(Coverage other) {
+    public Gaps and(Coverage other) {
+        isFiltered |= other.filtered();
         sentences.addAll(other.gaps());
         return this;
     }
 
     /** Of an answer whose oldest part was read at that time. */
     public Coverage at(long wallMs) {
-        return Coverage.of(wallMs, sentences);
+        return new Coverage(sentences.isEmpty(), wallMs, List.copyOf(sentences), isFiltered);
     }
 }

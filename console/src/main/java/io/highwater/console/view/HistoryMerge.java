@@ -177,6 +177,7 @@ final class HistoryMerge {
         boolean isLeftOut =
                 brokers.values().stream().anyMatch(each -> each.history().leftOut());
         return new Gaps()
+                .when(registered.isEmpty(), "This node knows no broker yet.")
                 .silent(registered, brokers.keySet(), "a part of the history may be missing")
                 .when(
                         isLeftOut && query.group() == null,

@@ -72,8 +72,8 @@ public record PartitionReport(
      */
     public record WaitingProduce(long offset, long nextOffset, long ageMs, List<Integer> waitsFor, int acks) {}
 
-    /** Of a partition that does not exist. */
-    static PartitionReport missing(PartitionName name) {
+    /** Has only the reason why there is nothing to say. */
+    static PartitionReport missing(PartitionName name, String error) {
         return new PartitionReport(
                 name.topic(),
                 name.partition(),
@@ -94,7 +94,7 @@ public record PartitionReport(
                 null,
                 null,
                 List.of(),
-                "there is no partition " + name);
+                error);
     }
 
     /** Whether anything but ages has changed; of a lag that grows, each second counts. */
@@ -105,13 +105,27 @@ public record PartitionReport(
     private PartitionReport ageless() {
         PendingAlterPartition pending = pendingAlterPartition;
         BlockingTransaction open = openTransaction;
+        return with(
+                minInsyncReplicas,
+                replicas.stream().map(ReplicaStatus::ageless).toList(),
+                open == null
+                        ? null
+                        : new BlockingTransaction(open.producerId(), open.producerEpoch(), open.firstOffset(), 0),
+                pending == null ? null : new PendingAlterPartition(pending.isr, 0));
+    }
+
+    PartitionReport with(
+            int minimum,
+            List<ReplicaStatus> statuses,
+            @Nullable BlockingTransaction open,
+            @Nullable PendingAlterPartition pending) {
         return new PartitionReport(
                 topic,
                 partition,
                 leader,
                 leaderEpoch,
                 partitionEpoch,
-                minInsyncReplicas,
+                minimum,
                 isr,
                 elr,
                 lastKnownElr,
@@ -121,11 +135,9 @@ public record PartitionReport(
                 highWatermark,
                 lastStableOffset,
                 logEnd,
-                replicas.stream().map(ReplicaStatus::ageless).toList(),
-                open == null
-                        ? null
-                        : new BlockingTransaction(open.producerId(), open.producerEpoch(), open.firstOffset(), 0),
-                pending == null ? null : new PendingAlterPartition(pending.isr, 0),
+                statuses,
+                open,
+                pending,
                 waitingProduces,
                 error);
     }

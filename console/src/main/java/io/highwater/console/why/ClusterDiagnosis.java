@@ -36,8 +36,10 @@ final class ClusterDiagnosis {
         List<Finding> findings = new ArrayList<>(NodeFindings.of(evidence, partitions));
         findings.addAll(rest);
         String size = count(evidence.image().brokers().size(), "broker") + ", " + count(partitions.size(), "partition")
-                + " and " + count(groups.size(), evidence.gaps().isEmpty() ? "group" : "known group");
-        String description = "The cluster has " + size + ".";
+                + " and " + count(evidence.groupCount(), evidence.gaps().isEmpty() ? "group" : "known group");
+        String description = evidence.image().isUnread()
+                ? "Its brokers, topics and groups are not known."
+                : "The cluster has " + size + ".";
         String more = ofGroups.size() > MAX_GROUPS ? " " + count(ofGroups.size(), "group") + " are in trouble." : "";
         String impact = Impact.ofCluster(evidence, partitions);
         String summary = description + verdict(findings, evidence, !refusals.isEmpty(), impact != null) + more;

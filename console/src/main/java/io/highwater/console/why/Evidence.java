@@ -126,6 +126,11 @@ record Evidence(
             return down;
         }
 
+        /** Those that are down, while no controller can fence them. */
+        Set<Integer> dead() {
+            return hasController() ? Set.of() : down();
+        }
+
         /** Those that run, and have no active controller although there is one. */
         List<Integer> withoutController() {
             return hasController() ? saying(each -> !each.hasController()) : List.of();
@@ -150,6 +155,12 @@ record Evidence(
 
     List<String> gaps() {
         return nodes.gaps.values().stream().map(each -> each.sentence()).toList();
+    }
+
+    /** With those that the coordinators have cleared and left out. */
+    int groupCount() {
+        return groups().size()
+                + facts.values().stream().mapToInt(GroupFacts::unlisted).sum();
     }
 
     /** By id. While a group moves two brokers may have it; then the metadata decide. */
@@ -359,6 +370,15 @@ record Evidence(
     }
 
     static LongTransaction of(CoordinatedTransaction open, long firstOffset, long idleMs) {
+        if (open.id().isEmpty()) {
+            return new LongTransaction(
+                    firstOffset,
+                    open.ageMs(),
+                    "a transaction",
+                    "This user may not describe it.",
+                    idleMs,
+                    open.ageMs() >= open.timeoutMs() + ABORT_MS);
+        }
         return new LongTransaction(
                 firstOffset,
                 open.ageMs(),

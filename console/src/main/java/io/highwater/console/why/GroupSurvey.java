@@ -119,7 +119,7 @@ final class GroupSurvey {
         }
 
         CompletionStage<Result> start() {
-            InspectionRequest groups = InspectionRequest.groupFacts(new GroupQuery(null, null, true));
+            InspectionRequest groups = InspectionRequest.groupFacts(GroupQuery.CHECK);
             return ask(Set.of(self), id -> groups, this::onFacts)
                     .thenCompose(
                             done -> askLeaders(new LeaderNeeds(image, own, this::canBeAsked, wallClockMs.getAsLong())))

@@ -9,6 +9,7 @@ import io.highwater.controlplane.PartitionView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 /** What brokers say of their health: who is cut off, which links are broken, who has handed over, and who flaps. Pure. */
 final class HealthFindings {
@@ -69,6 +70,12 @@ final class HealthFindings {
     }
 
     private void addLinksTo(int id) {
+        if (nodes.dead().contains(id)) {
+            Function<List<Integer>, String> sentence = ids -> Sentences.eachBroker(ids) + " " + Sentences.be(ids)
+                    + " down, or cannot be reached: no answer comes by HTTP or by Kafka's protocol.";
+            add(Cause.BROKER_DOWN, true, id, sentence.apply(List.of(id)), Merge.ofEqual(Cause.BROKER_DOWN, sentence));
+            return;
+        }
         List<Integer> followers = followersWithout(List.of(id));
         if (!followers.isEmpty()) {
             boolean matters = partitions.stream()

@@ -30,6 +30,10 @@ final class Impact {
 
     /** For a cluster in which controllers, brokers or partitions have trouble. */
     static @Nullable String ofCluster(Evidence evidence, List<PartitionView> partitions) {
+        if (evidence.image().isUnread()) {
+            return "Clients cannot read or write on node " + evidence.nodes().self()
+                    + ", which waits for a quorum of controllers.";
+        }
         Impact impact = new Impact(evidence, partitions, "the");
         impact.addWriting();
         impact.addReading();

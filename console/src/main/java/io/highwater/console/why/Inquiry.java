@@ -1,9 +1,11 @@
 package io.highwater.console.why;
 
 import io.highwater.broker.config.TopicSettings;
+import io.highwater.broker.inspection.Sight;
 import io.highwater.broker.observe.status.BrokerStatus;
 import io.highwater.broker.observe.status.Peers;
 import io.highwater.console.view.Coverage;
+import io.highwater.console.view.Gaps;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.QuorumState;
 import io.highwater.scheduling.Threads;
@@ -39,44 +41,65 @@ public record Inquiry(
 
     private static final Executor WAITING = Threads.virtual("highwater-why");
 
-    /** What is wrong in the cluster. */
-    public CompletionStage<WhyReport> cluster() {
-        InquiryRun run = new InquiryRun(this, InquiryRun.Scope.CLUSTER, null, () -> false);
-        return CompletableFuture.supplyAsync(run::collect, WAITING)
-                .thenApplyAsync(evidence -> finished(ClusterDiagnosis.of(evidence), evidence, run), merging);
+    /** The result of one run, which several users can share. */
+    public interface Answer {
+        /** Null if there is no such group or topic. */
+        @Nullable
+        WhyReport seenBy(Sight sight);
     }
 
-    /** Why a group rebalances or stands still; null if there is no such group. */
-    public CompletionStage<@Nullable WhyReport> group(String id, BooleanSupplier isAbandoned) {
+    /** What is wrong in the cluster. */
+    public CompletionStage<Answer> cluster() {
+        return ask(new InquiryRun(this, InquiryRun.Scope.CLUSTER, null, () -> false), ClusterDiagnosis::of);
+    }
+
+    /** Why a group rebalances or stands still. */
+    public CompletionStage<Answer> group(String id, BooleanSupplier isAbandoned) {
         return ask(
                 new InquiryRun(this, InquiryRun.Scope.GROUP, id, isAbandoned),
                 evidence -> GroupDiagnosis.of(evidence, id));
     }
 
-    /** What keeps a topic from being written and read; null if there is no such topic. */
-    public CompletionStage<@Nullable WhyReport> topic(String name, BooleanSupplier isAbandoned) {
+    /** What keeps a topic from being written and read. */
+    public CompletionStage<Answer> topic(String name, BooleanSupplier isAbandoned) {
         return ask(
                 new InquiryRun(this, InquiryRun.Scope.TOPIC, name, isAbandoned),
                 evidence -> TopicDiagnosis.of(evidence, name));
     }
 
-    private CompletionStage<@Nullable WhyReport> ask(
-            InquiryRun run, Function<Evidence, @Nullable WhyReport> diagnosis) {
+    /** The severity comes from all evidence, and the sentences from what the user may see. */
+    private CompletionStage<Answer> ask(InquiryRun run, Function<Evidence, @Nullable WhyReport> diagnosis) {
         return CompletableFuture.supplyAsync(run::collect, WAITING)
                 .thenApplyAsync(
                         evidence -> {
-                            WhyReport report = diagnosis.apply(evidence);
-                            return report == null ? null : finished(report, evidence, run);
+                            WhyReport whole = diagnosis.apply(evidence);
+                            return sight -> {
+                                WhyReport seen = whole == null || sight.isWhole()
+                                        ? whole
+                                        : diagnosis.apply(new VisibleEvidence(sight).of(evidence));
+                                return whole == null || seen == null
+                                        ? null
+                                        : finished(
+                                                sight.hidden() == 0 ? whole : seen.judgedAs(whole),
+                                                evidence,
+                                                run,
+                                                sight);
+                            };
                         },
                         merging);
     }
 
-    private WhyReport finished(WhyReport report, Evidence evidence, InquiryRun run) {
+    private WhyReport finished(WhyReport report, Evidence evidence, InquiryRun run, Sight sight) {
         List<String> gaps = new ArrayList<>(report.shown().gaps());
         if (!evidence.nodes().quorum().hasActiveController()) {
             gaps.add("The metadata of node " + self.nodeId() + " may be out of date.");
         }
         return report.with(
-                Advertised.of(self.clusterId(), evidence, dependsOnClient), Coverage.of(run.startedMs(), gaps));
+                Advertised.of(self.clusterId(), evidence, dependsOnClient),
+                new Gaps()
+                        .unread(evidence.image())
+                        .and(Coverage.of(0, gaps))
+                        .at(run.startedMs())
+                        .seenBy(sight));
     }
 }

@@ -43,6 +43,7 @@ import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Endpoint;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -64,7 +65,7 @@ final class InquiryRun {
     /** An answer about the cluster has the lag of replicas in so many partitions. */
     private static final int MAX_UNDER_REPLICATED = 300;
 
-    /** For a topic or a group, a leader is asked so often if its partitions do not fit into one request. */
+    /** A leader is asked so often if its partitions do not fit into one request. */
     private static final int MAX_ROUNDS = InspectionRequest.MOST_POSITIONS / InspectionRequest.MOST_REPLICAS;
 
     private final Inquiry inquiry;
@@ -113,14 +114,14 @@ final class InquiryRun {
         CompletionStage<QuorumState> quorum = inquiry.quorum().get();
         ask(Set.of(self), id -> firstQuestion(), this::onFacts);
         ask(others(), id -> firstQuestion(), this::onFacts);
-        askReplicas(partitionsInQuestion(), groups(), scope == Scope.CLUSTER ? 1 : MAX_ROUNDS);
+        askReplicas(partitionsInQuestion(), ofClearedGroups(), groups(), MAX_ROUNDS);
         if (isTransactionOpen()) {
             ask(
                     allBrokers(),
                     id -> InspectionRequest.openTransactions(),
                     (id, answer) -> transactions.addAll(answer.transactions()));
         }
-        askReplicas(withUnknownTransaction(), List.of(), 1);
+        askReplicas(withUnknownTransaction(), List.of(), List.of(), 1);
         return evidence(latest(quorum).toCompletableFuture().join());
     }
 
@@ -185,7 +186,7 @@ final class InquiryRun {
                             ? "is still starting, or loading its groups"
                             : "waits for its disk");
         } else if (known.more()) {
-            gap(broker, "has more groups or offsets than it looks at for one answer");
+            gap(broker, "has groups or offsets that it has not checked yet");
         } else if (known.groups().stream().anyMatch(each -> each.group().offsetsUnknown())) {
             gap(broker, "could not read the offsets of a group");
         }
@@ -199,8 +200,16 @@ final class InquiryRun {
         }
     }
 
-    /** Leaders say how far their partitions are. Any replica may have a consumer. */
-    private void askReplicas(Collection<PartitionName> partitions, List<GroupDetails> groups, int rounds) {
+    /**
+     * Leaders say how far their partitions are. Any replica may have a consumer.
+     *
+     * @param optional are asked for while the first round has room
+     */
+    private void askReplicas(
+            Collection<PartitionName> partitions,
+            Collection<PartitionName> optional,
+            List<GroupDetails> groups,
+            int rounds) {
         Map<Integer, List<PartitionName>> led = new HashMap<>();
         List<PartitionName> later = new ArrayList<>();
         for (PartitionName each : partitions) {
@@ -213,6 +222,12 @@ final class InquiryRun {
                 } else {
                     gap(partition.leader(), "leads more of these partitions than it looks at for one answer");
                 }
+            }
+        }
+        for (PartitionName each : optional) {
+            PartitionView partition = image.partition(each.topic(), each.partition());
+            if (partition != null && partition.leader() != PartitionView.NO_LEADER && !partitions.contains(each)) {
+                add(led, partition.leader(), each);
             }
         }
         Map<Integer, List<PartitionName>> watched = new HashMap<>();
@@ -236,8 +251,24 @@ final class InquiryRun {
                 },
                 (id, answer) -> onReplicas(id, led.getOrDefault(id, List.of()), answer));
         if (!later.isEmpty()) {
-            askReplicas(later, List.of(), rounds - 1);
+            askReplicas(later, List.of(), List.of(), rounds - 1);
         }
+    }
+
+    /** In an answer about the cluster, a group that its coordinator has cleared needs no second look. */
+    private Stream<GroupDetails> groups(boolean areCleared) {
+        Set<String> cleared = facts.values().stream()
+                .flatMap(known -> known.cleared().stream())
+                .collect(Collectors.toSet());
+        return groups().stream()
+                .filter(each ->
+                        (scope == Scope.CLUSTER && cleared.contains(each.group().id())) == areCleared);
+    }
+
+    private Set<PartitionName> ofClearedGroups() {
+        return groups(true)
+                .flatMap(group -> Evidence.partitions(image, group).stream())
+                .collect(Collectors.toCollection(LinkedHashSet::new));
     }
 
     private Set<PartitionName> partitionsInQuestion() {
@@ -246,7 +277,7 @@ final class InquiryRun {
             names.addAll(Evidence.partitions(image, name));
             StateTopicFindings.partitions(image).forEach(partition -> names.add(Evidence.name(partition)));
         } else {
-            groups().forEach(group -> names.addAll(Evidence.partitions(image, group)));
+            groups(false).forEach(group -> names.addAll(Evidence.partitions(image, group)));
         }
         if (scope == Scope.CLUSTER) {
             names.addAll(notReportedByLeaders());

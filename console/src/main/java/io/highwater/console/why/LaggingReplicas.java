@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 
@@ -60,11 +61,13 @@ final class LaggingReplicas {
         Map<Limit, List<Lag>> byLimit =
                 new TreeMap<>(Comparator.comparingInt(Limit::broker).thenComparing(Limit::sentence));
         int unlisted = 0;
+        Set<Integer> dead = evidence.nodes().dead();
         for (PartitionView partition : partitions) {
             PartitionName name = Evidence.name(partition);
             ReplicaState leader = evidence.leaders().get(name);
-            List<Integer> out =
-                    outOfSync.apply(partition).stream().filter(waits::isRunning).toList();
+            List<Integer> out = outOfSync.apply(partition).stream()
+                    .filter(id -> waits.isRunning(id) && !dead.contains(id))
+                    .toList();
             unlisted += out.size();
             if (leader != null) {
                 leader.followers().stream()

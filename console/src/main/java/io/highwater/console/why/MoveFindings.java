@@ -33,7 +33,9 @@ final class MoveFindings {
                             .with(Merge.byExampleOfBrokers(Cause.BROKER_DRAINED))));
         }
         List<String> running = status.running().stream()
-                .filter(move -> topic == null || move.topic().equals(topic))
+                .filter(move -> topic == null
+                        ? image.topic(move.topic()) != null
+                        : move.topic().equals(topic))
                 .map(MoveStatus.Running::name)
                 .toList();
         if (!running.isEmpty()) {
@@ -44,6 +46,8 @@ final class MoveFindings {
                             + " MiB left."));
         }
         status.problems().stream()
+                .filter(problem -> problem.partitions().stream()
+                        .allMatch(name -> image.topic(name.replaceFirst("-\\d+$", "")) != null))
                 .filter(problem -> topic == null
                         || problem.partitions().stream().anyMatch(name -> name.matches(Pattern.quote(topic) + "-\\d+")))
                 .forEach(problem -> findings.add(fact(Cause.MOVE_STALLED, problem.sentence())

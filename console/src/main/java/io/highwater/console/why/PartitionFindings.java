@@ -123,7 +123,10 @@ final class PartitionFindings {
                 Cause.WRITES_WAIT,
                 waiting,
                 names -> "In " + Sentences.names(names) + ", writes with acks=all wait for the replicas on "
-                        + brokers(waiting, this::awaited) + ", which are in the ISR but lag.");
+                        + brokers(waiting, this::awaited)
+                        + (evidence.nodes().dead().containsAll(brokerIds(waiting, this::awaited))
+                                ? ", which stay in the ISR until there is a controller."
+                                : ", which are in the ISR but lag."));
     }
 
     /** A sentence, after a space, if any of those replicas is missing because it does not reach its leader. */

@@ -115,7 +115,7 @@ final class RackFindings {
 
     /** A fenced broker that answers keeps its own finding, which says why it is fenced. */
     private boolean repeats(Finding finding, Finding rack) {
-        return Cause.isAmong(Set.of(Cause.BROKER_FENCED, Cause.LINK_BROKEN), finding.cause())
+        return Cause.isAmong(Set.of(Cause.BROKER_FENCED, Cause.BROKER_DOWN, Cause.LINK_BROKEN), finding.cause())
                 && finding.brokers().stream()
                         .allMatch(id -> isSilent(id) && rack.brokers().contains(id));
     }

@@ -145,7 +145,7 @@ final class RefusalFindings {
     }
 
     private void add(int broker, RefusalReport sent) {
-        RefusalReport refusal = sent.about(named(sent.subject()));
+        RefusalReport refusal = sent.about(named(sent.subject(), image));
         rows.add(new Row(
                 broker,
                 refusal,
@@ -209,7 +209,7 @@ final class RefusalFindings {
                 .findFirst();
     }
 
-    private Subject named(Subject subject) {
+    static Subject named(Subject subject, ClusterImage image) {
         try {
             TopicView topic = subject.topicId().isEmpty() ? null : image.topic(Uuid.fromString(subject.topicId()));
             return topic == null ? subject : subject.withTopic(topic.name(), "");

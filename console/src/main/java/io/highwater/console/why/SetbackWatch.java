@@ -1,11 +1,16 @@
 package io.highwater.console.why;
 
+import io.highwater.broker.inspection.CoordinatedGroup.Committed;
 import io.highwater.broker.inspection.GroupEventReport;
+import io.highwater.broker.inspection.GroupFacts.GroupDetails;
 import io.highwater.broker.inspection.GroupMember;
+import io.highwater.broker.inspection.PartitionName;
 import io.highwater.broker.observe.status.CommitMarks;
 import io.highwater.broker.observe.status.CoordinatedGroups;
+import io.highwater.broker.observe.status.GroupTurns;
 import io.highwater.console.why.Evidence.Coordinated;
 import io.highwater.console.why.Setbacks.Setback;
+import io.highwater.controlplane.ClusterImage;
 import io.highwater.coordination.group.GroupCoordination;
 import io.highwater.coordination.history.GroupCause;
 import io.highwater.coordination.history.GroupEvent;
@@ -13,7 +18,9 @@ import io.highwater.coordination.history.MemberName;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -71,32 +78,65 @@ public final class SetbackWatch {
 
     private void onResult(GroupSurvey.Result result) {
         Evidence evidence = result.evidence();
-        news(result).forEach(groups.history().events()::add);
+        Map<String, List<Setback>> setbacks = new LinkedHashMap<>();
+        evidence.groups()
+                .forEach(group ->
+                        setbacks.put(group.id(), Setbacks.of(evidence, group.details(), result.offsets()::get)));
+        news(setbacks, result.isComplete() && evidence.groupCount() == setbacks.size())
+                .forEach(groups.history().events()::add);
         List<CommitMarks.Seen> seen = new ArrayList<>();
         List<Coordinated> activeFirst = new ArrayList<>(evidence.groups());
         activeFirst.sort(Comparator.comparing(group -> group.details().group().members() <= 0));
         for (Coordinated group : activeFirst) {
             Evidence.offsets(evidence.image(), group.details()).forEach((name, offset) -> {
                 PartitionBounds leader = result.offsets().get(name);
-                if (leader != null && seen.size() < CoordinatedGroups.MOST_OFFSETS) {
+                if (leader != null
+                        && (group.details().group().members() > 0 || seen.size() < CoordinatedGroups.MOST_OFFSETS)) {
                     seen.add(new CommitMarks.Seen(
                             group.id(), name, offset, leader.logStartOffset(), leader.readableEnd(offset)));
                 }
             });
         }
         marks.onChecked(seen);
+        for (Coordinated group : activeFirst) {
+            marks.turns()
+                    .onChecked(
+                            group.id(), judged(result, group.details(), setbacks.getOrDefault(group.id(), List.of())));
+        }
         LagTotals lags = LagTotals.of(evidence, result.offsets());
         inquiry.self().history().addLags(lags.byGroup(), lags.isCut());
     }
 
-    private List<GroupEvent> news(GroupSurvey.Result result) {
-        Evidence evidence = result.evidence();
+    /** A group is suspect if a diagnosis could find trouble in it. */
+    private static GroupTurns.Result judged(GroupSurvey.Result result, GroupDetails details, List<Setback> setbacks) {
+        ClusterImage image = result.evidence().image();
+        boolean isSuspect = details.group().offsetsUnknown()
+                || details.rebalance() != null
+                || details.status() != null
+                || !details.holdUps().isEmpty()
+                || setbacks.stream().anyMatch(Setback::isTrouble)
+                || details.topics().stream().anyMatch(topic -> image.topic(topic) == null)
+                || ProgressFindings.suspects(details).findAny().isPresent()
+                || details.progress().stream().anyMatch(each -> each.repeatedAgoMs() != null);
+        long lag = 0;
+        for (Committed each : details.group().committed()) {
+            PartitionBounds leader = result.offsets().get(new PartitionName(each.topic(), each.partition()));
+            isSuspect |= leader == null
+                    ? image.partition(each.topic(), each.partition()) != null
+                    : each.offset() > leader.highWatermark();
+            lag += leader == null ? 0 : leader.range().lagOf(each);
+        }
+        return new GroupTurns.Result(isSuspect, details.group().members() != 0, lag, Evidence.topics(details));
+    }
+
+    /** @param isComplete whether these are all groups, and each broker has answered */
+    private List<GroupEvent> news(Map<String, List<Setback>> byGroup, boolean isComplete) {
         Set<Key> seen = new HashSet<>();
         List<GroupEvent> news = new ArrayList<>();
-        for (Coordinated group : evidence.groups()) {
+        for (Map.Entry<String, List<Setback>> group : byGroup.entrySet()) {
             Set<String> causes = new HashSet<>();
-            for (Setback each : Setbacks.of(evidence, group.details(), result.offsets()::get)) {
-                Key key = new Key(group.id(), each.key());
+            for (Setback each : group.getValue()) {
+                Key key = new Key(group.getKey(), each.key());
                 if (seen.size() < MAX_KNOWN
                         && seen.add(key)
                         && !known.contains(key)
@@ -106,7 +146,7 @@ public final class SetbackWatch {
             }
         }
         // What a silent broker has not confirmed may still hold.
-        if (!result.isComplete() && seen.size() + known.size() <= MAX_KNOWN) {
+        if (!isComplete && seen.size() + known.size() <= MAX_KNOWN) {
             seen.addAll(known);
         }
         known = seen;

@@ -4,9 +4,7 @@ import static io.highwater.console.why.Sentences.count;
 import static io.highwater.text.Phrases.quoted;
 
 import io.highwater.broker.inspection.Cause;
-import io.highwater.broker.inspection.CoordinatedGroup;
 import io.highwater.broker.inspection.GroupEventReport;
-import io.highwater.broker.inspection.GroupFacts.GroupDetails;
 import io.highwater.broker.inspection.PartitionName;
 import io.highwater.console.why.Evidence.Coordinated;
 import io.highwater.console.why.WhyReport.Finding;
@@ -45,29 +43,6 @@ final class TopicDiagnosis {
         return all;
     }
 
-    /** A group with only what concerns one topic. */
-    static GroupDetails within(GroupDetails details, String topic) {
-        CoordinatedGroup group = details.group();
-        return new GroupDetails(
-                new CoordinatedGroup(
-                        group.id(),
-                        group.type(),
-                        group.state(),
-                        group.members(),
-                        group.committed().stream()
-                                .filter(each -> each.topic().equals(topic))
-                                .toList(),
-                        group.assigned()),
-                details.topics().stream().filter(topic::equals).toList(),
-                details.members(),
-                details.rebalance(),
-                details.holdUps(),
-                details.status(),
-                details.pendingOffsets(),
-                details.progress(),
-                details.refusedWith());
-    }
-
     private WhyReport report() {
         List<PartitionView> views = evidence.views(partitions);
         List<Finding> findings = new ArrayList<>(NodeFindings.of(evidence, views));
@@ -82,8 +57,8 @@ final class TopicDiagnosis {
         List<GroupEventReport> events = new ArrayList<>();
         List<Finding> ofGroups = new ArrayList<>();
         for (Coordinated each : groups) {
-            GroupDiagnosis diagnosis =
-                    new GroupDiagnosis(evidence, new Coordinated(each.coordinator(), within(each.details(), topic)));
+            GroupDiagnosis diagnosis = new GroupDiagnosis(
+                    evidence, new Coordinated(each.coordinator(), each.details().within(topic::equals)));
             events.addAll(diagnosis.recent().events());
             ofGroups.add(diagnosis.inOneSentence());
         }
@@ -95,11 +70,13 @@ final class TopicDiagnosis {
                 && findings.stream().noneMatch(each -> each.trouble() || Cause.OPEN_TRANSACTION.is(each.cause()))
                 && evidence.gaps().isEmpty();
         String size = "Topic " + quoted(topic) + " has " + count(partitions.size(), "partition");
-        String description = size + ". " + readers(groups.size());
+        String description = size + ". " + readers(evidence.groupCount());
         return WhyReport.of(
                 evidence,
                 Impact.ofTopic(evidence, views),
-                isWell ? size + Reassurance.TOPIC + ". " + readers(groups.size()) + Reassurance.UNSEEN : description,
+                isWell
+                        ? size + Reassurance.TOPIC + ". " + readers(evidence.groupCount()) + Reassurance.UNSEEN
+                        : description,
                 description,
                 findings,
                 events.stream()

@@ -6,11 +6,15 @@ import io.highwater.broker.inspection.Cause;
 import io.highwater.broker.inspection.GroupEventReport;
 import io.highwater.broker.inspection.GroupMember;
 import io.highwater.broker.inspection.Note;
+import io.highwater.broker.inspection.Sight;
 import io.highwater.console.view.Coverage;
 import io.highwater.text.Phrases;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BinaryOperator;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param gaps what this answer may lack, and why
  * @param events the newest first, at most {@link #MAX_EVENTS}
  * @param advertised the addresses for the command to try
- * @param severity {@link #CRITICAL}, "warning" if only clients, groups or restores of topics have trouble, or {@link #OK}
+ * @param severity {@link #CRITICAL}, "warning" if only clients, groups or restores of topics have trouble, {@link #UNKNOWN} or {@link #OK}
  * @param description the summary without its verdict, for those who know more than the brokers
  * @param brief the findings and gaps for people; null if they are the same
  * @param impact the sentence that says what clients cannot do; null if there is none
@@ -44,14 +48,15 @@ public record WhyReport(
     /** Controllers, brokers or partitions have trouble. */
     public static final String CRITICAL = "critical";
 
-    /** No finding is trouble. */
-    public static final String OK = "ok";
+    /** No finding is trouble, but the answer has a gap. */
+    public static final String UNKNOWN = "unknown";
 
-    /** Until the {@link Inquiry}, which knows when it began, gives the report its coverage. */
-    private static final Coverage UNFINISHED = Coverage.of(0, List.of("The inquiry has not finished."));
+    /** No finding is trouble, and all was checked. */
+    public static final String OK = "ok";
 
     public WhyReport {
         brief = new Brief(findings, gaps).equals(brief) ? null : brief;
+        severity = severity.equals(OK) && !coverage.complete() ? UNKNOWN : severity;
     }
 
     /** With a summary that has no verdict, and without addresses. Nothing is merged. */
@@ -79,7 +84,7 @@ public record WhyReport(
                 description,
                 Brief.of(evidence, findings),
                 first,
-                UNFINISHED);
+                Coverage.of(0, evidence.gaps()));
     }
 
     static String severityOf(List<Finding> findings) {
@@ -102,13 +107,39 @@ public record WhyReport(
         return changed(all -> Stream.concat(Stream.of(first), all.filter(each -> !Cause.isAmong(effects, each.cause))));
     }
 
-    /** For a user who may not describe its group or topic. */
-    public WhyReport withoutNotes() {
-        Finding hint = Finding.fact(Cause.NOT_SHOWN, "A user with Describe on it also sees who has done what.");
-        return changed(all -> Stream.concat(
-                all.filter(each ->
-                        Cause.named(each.cause).filter(Cause::isRestricted).isEmpty()),
-                Stream.of(hint)));
+    /** With the severity and the nodes' findings of an answer that lacks nothing. Of hidden trouble, it names only the cause. */
+    WhyReport judgedAs(WhyReport whole) {
+        Set<String> named = findings.stream()
+                .filter(Finding::trouble)
+                .map(Finding::cause)
+                .collect(Collectors.toCollection(HashSet::new));
+        List<Finding> hidden = whole.findings.stream()
+                .filter(each -> each.trouble && !each.cluster && named.add(each.cause))
+                .map(each -> new Finding(
+                        each.cause,
+                        true,
+                        null,
+                        "There is trouble of the kind " + each.cause
+                                + " in a topic, group or transaction that this user may not describe."))
+                .toList();
+        BinaryOperator<List<Finding>> joined = (all, seen) -> Stream.of(
+                        Sight.only(all, Finding::cluster), hidden, Sight.only(seen, each -> !each.cluster))
+                .flatMap(List::stream)
+                .toList();
+        boolean holds = severity.equals(whole.severity) && hidden.isEmpty();
+        return new WhyReport(
+                (holds || impact != null ? summary : description) + " This user may not see all of it.",
+                joined.apply(whole.findings, findings),
+                gaps,
+                events,
+                advertised,
+                whole.severity,
+                description,
+                new Brief(
+                        joined.apply(whole.shown().findings(), shown().findings()),
+                        whole.shown().gaps()),
+                impact,
+                coverage);
     }
 
     /** If the severity changes, the verdict no longer holds. */
@@ -116,7 +147,7 @@ public record WhyReport(
         List<Finding> rest = change.apply(findings.stream()).toList();
         String now = severityOf(rest);
         Brief merged = new Brief(change.apply(shown().findings().stream()).toList(), shown().gaps());
-        boolean holds = now.equals(severity);
+        boolean holds = now.equals(severityOf(findings));
         return new WhyReport(
                 holds ? summary : description,
                 rest,

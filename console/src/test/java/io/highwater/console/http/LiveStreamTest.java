@@ -9,6 +9,7 @@ import io.highwater.broker.inspection.journal.IsrHistory;
 import io.highwater.broker.inspection.journal.Journal;
 import io.highwater.broker.inspection.journal.JournalEntry.Kind;
 import io.highwater.broker.observe.http.Json;
+import io.highwater.broker.observe.http.Viewer;
 import io.highwater.broker.observe.status.BrokerStatus;
 import io.highwater.console.TestImages;
 import io.highwater.console.view.ClusterView;
@@ -36,6 +37,7 @@ class LiveStreamTest {
 
     private final ClusterView view = new ClusterView(
             new BrokerStatus(1, "cluster", journal, new IsrHistory(() -> 5), Clock.SYSTEM),
+            (broker, question) -> CompletableFuture.completedFuture(null),
             (broker, question) -> CompletableFuture.completedFuture(null),
             this::currentImage,
             () -> 1,
@@ -197,7 +199,7 @@ class LiveStreamTest {
     }
 
     private LiveStream stream(LiveStream.Wanted wanted) {
-        return new LiveStream(view, wanted, page, () -> nowMs);
+        return new LiveStream(view, Viewer.OF_ALL, wanted, page, () -> nowMs);
     }
 
     private void pass(LiveStream stream, long ms) {

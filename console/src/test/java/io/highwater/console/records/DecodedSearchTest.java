@@ -25,6 +25,7 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class DecodedSearchTest {
@@ -73,6 +74,34 @@ class DecodedSearchTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            4711               | 0 1 3
+            customer: 4711     | 0
+            customer=4711      | 0
+            "customer": 4711   | 0
+            customer: 471      |
+            ce 49              |
+            schema id 1        |
+            """)
+    void aDecodedRecordMatchesOnlyAsItsJsonAndANameWithAValueOnlyAsAWholeField(String text, String offsets) {
+        Header[] headers = {new RecordHeader("note", "4711".getBytes(UTF_8))};
+        leaders.addPartition()
+                .append(
+                        CompressionType.NONE,
+                        new SimpleRecord(framed(1, "ce49")),
+                        new SimpleRecord(framed(1, "8ce005")),
+                        new SimpleRecord(framed(1, "02")),
+                        new SimpleRecord(0, null, framed(1, "02"), headers));
+
+        search(text, Origin.START, 10);
+
+        assertThat(found)
+                .extracting(each -> "" + each.offset())
+                .containsExactly(offsets == null ? new String[0] : offsets.split(" "));
+        assertThat(found).allMatch(each -> each.decodedField().contains("checksum"));
+    }
+
     @Test
     void aMatchIsFoundInEachFormAndBeyondThePreview() {
         server.register(2, "l", "AVRO", "{'type':'array','items':'long'}");
@@ -81,7 +110,7 @@ class DecodedSearchTest {
         byte[] numbers = HexFormat.of().parseHex("c29a0c" + "00".repeat(100_000) + "ce4900");
         leaders.addPartition().append(CompressionType.GZIP, new SimpleRecord(0, framed(1, "54"), numbers, headers));
 
-        for (String text : List.of("4711", "\"CUSTOMER\": 42", "ce 49", "schema id 1")) {
+        for (String text : List.of("4711", "\"CUSTOMER\": 42", "customer: 42")) {
             search(text, Origin.START, 1);
 
             assertThat(found).as(text).hasSize(1);

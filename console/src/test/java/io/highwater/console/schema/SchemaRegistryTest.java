@@ -104,6 +104,31 @@ class SchemaRegistryTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "t-value, '', true",
+        "t-key, '', true",
+        "t-shop.Order, '', true",
+        ":.eu:t-value, '', true",
+        "t-roll-value, '', false",
+        "payroll-value, '', false",
+        "shop.Order, '', false",
+        "shop.Order, shop[.].*, true",
+        "bank.Loan, shop[.].*, false"
+    })
+    void thePageUsesOnlySchemasThatAreListedForTheTopic(String subject, String shared, boolean isUsed) {
+        server.register(1, subject, "AVRO", "'int'");
+        SchemaRegistry registry = new SchemaRegistry(
+                new RegistrySettings("", Map.of("url", server.url(), "shared.subjects", shared)),
+                SchemaRegistry.Use.SHOWING,
+                1 << 20,
+                clock);
+        opened.add(registry);
+
+        assertThat(value(new RecordDecoder(registry, "t"), 1))
+                .matches(isUsed ? "0" : ".*has no schema id 1 for this topic.*");
+    }
+
     @Test
     void aLargeSchemaThatIsBeingParsedHoldsUpNoSmallOne() {
         server.register(1, "s", "AVRO", "'int'");

@@ -17,6 +17,7 @@ import io.highwater.broker.inspection.ReplicaState.LogSize;
 import io.highwater.broker.inspection.journal.IsrHistory;
 import io.highwater.broker.inspection.journal.Journal;
 import io.highwater.broker.observe.http.Json;
+import io.highwater.broker.observe.http.Viewer;
 import io.highwater.broker.observe.status.BrokerStatus;
 import io.highwater.console.TestImages;
 import io.highwater.controlplane.BrokerView;
@@ -85,7 +86,7 @@ class ClusterViewTest {
     void theControllerSaysWhoRunsAndOnlyWithoutOneDoesSilenceCount() {
         silent.add(3);
 
-        assertThat(view.cluster(Selection.ALL)
+        assertThat(view.cluster(Viewer.OF_ALL, Selection.ALL)
                         .toCompletableFuture()
                         .join()
                         .body()
@@ -165,7 +166,7 @@ class ClusterViewTest {
                 .build();
 
         assertThat(viewOf(brokers)
-                        .lint(Selection.ALL, 9)
+                        .lint(Viewer.OF_ALL, Selection.ALL, 9)
                         .toCompletableFuture()
                         .join()
                         .body()
@@ -184,8 +185,9 @@ class ClusterViewTest {
         }
         ClusterView large = viewOf(many.topic(TestImages.topic("orders", 7, 2)).build());
 
-        Covered<ClusterReport> all =
-                large.cluster(Selection.ALL).toCompletableFuture().join();
+        Covered<ClusterReport> all = large.cluster(Viewer.OF_ALL, Selection.ALL)
+                .toCompletableFuture()
+                .join();
         assertThat(all.body().totals().partitions()).isEqualTo(10_007);
         assertThat(all.body().topics().get(1_999).name()).isEqualTo("A1999");
         assertThat(all.coverage().gaps()).containsExactly("Only 2,000 of 10,001 topics are listed.");
@@ -194,7 +196,7 @@ class ClusterViewTest {
                 new Selection("", "-partitions", null, null),
                 new Selection("", "-name", null, null),
                 new Selection("", null, "orders", null))) {
-            assertThat(large.cluster(each)
+            assertThat(large.cluster(Viewer.OF_ALL, each)
                             .toCompletableFuture()
                             .join()
                             .body()
@@ -203,13 +205,13 @@ class ClusterViewTest {
                             .name())
                     .isEqualTo("orders");
         }
-        assertThat(large.lint(Selection.ALL, 1_000)
+        assertThat(large.lint(Viewer.OF_ALL, Selection.ALL, 1_000)
                         .toCompletableFuture()
                         .join()
                         .coverage()
                         .gaps())
                 .containsExactly("Only 1,000 of 10,002 findings are listed.");
-        LintReport found = large.lint(new Selection("orders", null, null, null), 1_000)
+        LintReport found = large.lint(Viewer.OF_ALL, new Selection("orders", null, null, null), 1_000)
                 .toCompletableFuture()
                 .join()
                 .body();
@@ -228,14 +230,14 @@ class ClusterViewTest {
                 .build());
 
         List<CompletionStage<? extends Covered<?>>> answers = List.of(
-                asking.partition(FIRST),
-                Objects.requireNonNull(asking.topic("orders", 0)),
-                asking.events(new EventFilter(null, null, -1, 0, 9), null, -1),
-                asking.isrChanges(new IsrFilter(null, -1)),
-                asking.groups(Selection.ALL),
-                asking.usage(Selection.ALL),
-                asking.transactions(),
-                asking.lint(Selection.ALL, 99));
+                asking.partition(Viewer.OF_ALL, FIRST),
+                Objects.requireNonNull(asking.topic(Viewer.OF_ALL, "orders", 0)),
+                asking.events(Viewer.OF_ALL, new EventFilter(null, null, -1, 0, 9), null, -1),
+                asking.isrChanges(Viewer.OF_ALL, new IsrFilter(null, -1)),
+                asking.groups(Viewer.OF_ALL, Selection.ALL),
+                asking.usage(Viewer.OF_ALL, Selection.ALL),
+                asking.transactions(Viewer.OF_ALL),
+                asking.lint(Viewer.OF_ALL, Selection.ALL, 99));
 
         assertThat(answers)
                 .allSatisfy(answer -> assertThat(
@@ -258,8 +260,10 @@ class ClusterViewTest {
     }
 
     private List<String> groups(Selection selection) {
-        GroupsReport report =
-                view.groups(selection).toCompletableFuture().join().body();
+        GroupsReport report = view.groups(Viewer.OF_ALL, selection)
+                .toCompletableFuture()
+                .join()
+                .body();
         assertThat(report.more()).isFalse();
         return report.groups().stream().map(GroupsReport.GroupState::id).toList();
     }
@@ -267,6 +271,7 @@ class ClusterViewTest {
     private ClusterView viewOf(ClusterImage cluster) {
         return new ClusterView(
                 new BrokerStatus(1, "cluster", new Journal(() -> 5), new IsrHistory(() -> 5), Clock.SYSTEM),
+                this::ask,
                 this::ask,
                 () -> cluster,
                 () -> 1,
@@ -276,7 +281,7 @@ class ClusterViewTest {
     }
 
     private List<PartitionReport> shown(long maxAgeMs, PartitionName... names) {
-        return view.partitions(List.of(names), maxAgeMs)
+        return view.partitions(Viewer.OF_ALL, List.of(names), maxAgeMs)
                 .toCompletableFuture()
                 .join()
                 .body()

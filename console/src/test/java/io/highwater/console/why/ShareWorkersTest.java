@@ -68,7 +68,7 @@ class ShareWorkersTest {
     @CsvSource({"1, false", "2, true"})
     void aMemberThatMayBeBusyInAnotherTopicIsNoTroubleInThisOne(int members, boolean isTrouble) {
         Evidence evidence = evidence(members, List.of(Work.WAITS, Work.WAITS), "mails");
-        var details = TopicDiagnosis.within(evidence.groups().get(0).details(), "jobs");
+        var details = evidence.groups().get(0).details().within("jobs"::equals);
 
         assertThat(new GroupDiagnosis(evidence, new Evidence.Coordinated(1, details))
                         .inOneSentence()

@@ -19,10 +19,8 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
@@ -336,37 +334,6 @@ class RecordsIT {
                                     .statusCode())
                             .as("settings of %s with %s", topic, login)
                             .isIn(seesSettings ? List.of(200) : List.of(401, 403));
-                }
-            }
-            if (hasAuthorizer && !hasToken) {
-                whoHasDoneWhatNeedsDescribe(cluster, admin);
-            }
-        }
-    }
-
-    /** The watcher may describe the cluster, and the topic and the group "orders". */
-    private void whoHasDoneWhatNeedsDescribe(HighwaterTestCluster cluster, Admin admin) throws Exception {
-        admin.createAcls(List.of(allow("watcher", AclOperation.DESCRIBE, ResourceType.GROUP, "orders")))
-                .all()
-                .get();
-        for (String name : List.of("orders", "other")) {
-            admin.alterConsumerGroupOffsets(name, Map.of(new TopicPartition("orders", 0), new OffsetAndMetadata(0)))
-                    .all()
-                    .get();
-            for (String kind : List.of("topic", "group")) {
-                String note = kind.equals("topic") ? "TOPIC_CREATED" : "LAST_COMMITS";
-                for (String user : List.of("watcher", "broker")) {
-                    boolean isBroker = user.equals("broker");
-                    String why = get(cluster, "/api/why?" + kind + "=" + name, basic(user))
-                            .body();
-                    assertThat(why).contains(isBroker || name.equals("orders") ? note : "NOT_SHOWN");
-                    assertThat(why.contains(note)).isNotEqualTo(why.contains("NOT_SHOWN"));
-                    HttpRequest local = HttpRequest.newBuilder(Http.uri(cluster.broker(1), "/api/local"))
-                            .header("Authorization", basic(user))
-                            .POST(HttpRequest.BodyPublishers.ofString(
-                                    "{\"groupFacts\":{\"asCoordinator\":true,\"" + kind + "\":\"" + name + "\"}}"))
-                            .build();
-                    assertThat(Http.send(local).body().contains(note)).isEqualTo(isBroker);
                 }
             }
         }

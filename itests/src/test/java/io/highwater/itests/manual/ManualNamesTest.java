@@ -44,6 +44,7 @@ class ManualNamesTest {
                             + " bearer.auth.credentials.source bearer.auth.logical.cluster bearer.auth.identity.pool.id"
                             + " http.connect.timeout.ms http.read.timeout.ms schema.registry.ssl.truststore.location"
                             + " schema.registry.ssl.truststore.type highwater.schema.registry.basic.auth.user.info"
+                            + " highwater.schema.registry.shared.subjects"
                             + " rsm.config.storage.aws.access.key.id rsm.config.storage.aws.secret.access.key"
                             + " highwater.backup.config.storage.aws.access.key.id"
                             + " highwater.backup.config.storage.aws.secret.access.key"

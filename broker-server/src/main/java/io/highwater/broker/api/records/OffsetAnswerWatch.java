@@ -42,7 +42,9 @@ public record OffsetAnswerWatch(OffsetAnswers answers, Partitions partitions, Su
     }
 
     private void onResponse(ApiRequest request, @Nullable ApiMessage response) {
-        if (response instanceof ListOffsetsResponseData listed && !request.isBetweenNodes()) {
+        if (response instanceof ListOffsetsResponseData listed
+                && !request.isBetweenNodes()
+                && !OffsetAnswers.asksForLags(request.clientId())) {
             onListed(request, (ListOffsetsRequestData) request.body(), listed);
         } else if (response instanceof OffsetCommitResponseData committed) {
             onCommitted(request, (OffsetCommitRequestData) request.body(), committed);

@@ -12,6 +12,9 @@ import org.apache.kafka.common.TopicPartition;
  * Each connection has its own room, so a tool that asks for all offsets does not push out those of consumers. Any thread.
  */
 public final class OffsetAnswers {
+    /** Ends the client id with which brokers ask each other for lags. */
+    public static final String OF_LAGS = "lags";
+
     /** Of one connection. */
     public static final int MAX_PARTITIONS = 32;
 
@@ -47,5 +50,10 @@ public final class OffsetAnswers {
         }
         byConnection.values().removeIf(Map::isEmpty);
         return all;
+    }
+
+    /** Those requests say nothing of consumers, and would push their answers out. */
+    public static boolean asksForLags(String clientId) {
+        return clientId.startsWith("broker-") && clientId.endsWith("-" + OF_LAGS);
     }
 }

@@ -48,7 +48,7 @@ public final class ClientAccount {
     private volatile Object line;
 
     /** Of the request that is being answered; see {@link HttpRights}. */
-    private volatile boolean mayReadNotes = true;
+    private volatile Viewer viewer = Viewer.OF_ALL;
 
     /** Guarded by this. */
     private Holding ofAnswers;
@@ -109,13 +109,13 @@ public final class ClientAccount {
         return "the answer is longer than " + (maxAnswerBytes >> 20) + " MiB; a larger heap allows more";
     }
 
-    /** Whether the user of the current request may get the restricted notes. */
-    public boolean mayReadNotes() {
-        return mayReadNotes;
+    /** The user of the current request. On the event loop, before its answer begins. */
+    public Viewer viewer() {
+        return viewer;
     }
 
-    void setMayReadNotes(boolean isAllowed) {
-        mayReadNotes = isAllowed;
+    void setViewer(Viewer user) {
+        viewer = user;
     }
 
     /** Whether the connection is closed. */

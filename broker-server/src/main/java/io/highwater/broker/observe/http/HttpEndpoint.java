@@ -245,6 +245,7 @@ public final class HttpEndpoint {
         if (asked == null
                 || !asked.knowsUsers()
                 || (guard.needsNoUser(request) && !asked.needsUserBesideToken(request))) {
+            ClientAccount.of(request).setViewer(Viewer.OF_ALL);
             route(request);
             return;
         }

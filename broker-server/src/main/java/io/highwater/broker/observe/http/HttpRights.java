@@ -1,6 +1,8 @@
 package io.highwater.broker.observe.http;
 
 import io.highwater.broker.config.BrokerConfig;
+import io.highwater.broker.inspection.PartitionName;
+import io.highwater.broker.inspection.Sight;
 import io.highwater.broker.limits.memory.MemoryBudget;
 import io.highwater.broker.limits.queue.TurnQueue;
 import io.highwater.broker.security.HttpLogins;
@@ -12,16 +14,20 @@ import io.highwater.controlplane.access.Authorizer;
 import io.highwater.controlplane.access.Caller;
 import io.highwater.controlplane.access.ClientRequest;
 import io.highwater.controlplane.access.PluginThreads;
+import io.highwater.text.Phrases;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.SocketAddress;
 import java.net.InetAddress;
+import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.apache.kafka.common.acl.AclOperation;
@@ -36,8 +42,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds out who sends a request, and whether that user may: records need READ on their topic, its settings
- * DESCRIBE_CONFIGS, commands of step mode ALTER on the
- * cluster, and all else DESCRIBE on it. Logins may wait for plugins, so this runs on worker threads. Only a few of them check passwords, for one
+ * DESCRIBE_CONFIGS, commands of step mode ALTER on the cluster, and the questions of brokers CLUSTER_ACTION. All else needs
+ * DESCRIBE on the cluster and on what it names, and its {@link Viewer} decides what the answer has. Logins may wait for plugins, so this runs on worker threads. Only a few of them check passwords, for one
  * address after the other, so that guessing leaves the others free. Wrong passwords are answered late.
  */
 public final class HttpRights {
@@ -47,8 +53,11 @@ public final class HttpRights {
     /** Followed by the topic. */
     public static final String SETTINGS = "/api/settings/";
 
-    /** Its notes need DESCRIBE on their group or topic. */
-    public static final String WHY = "/api/why";
+    /** Each is followed by a topic. */
+    private static final List<String> OF_ONE_TOPIC = List.of("/api/topics/", "/api/partitions/");
+
+    /** It hides what it follows, because a browser cannot tell a refusal from a lost connection. */
+    private static final String STREAM = "/api/live";
 
     private static final String STEP_MODE = "/api/step";
     static final int UNAUTHORIZED = 401;
@@ -143,7 +152,7 @@ public final class HttpRights {
         InetAddress from = account.address;
         SocketAddress client = request.remoteAddress();
         Access needed = neededFor(request);
-        Access forNotes = neededForNotes(request);
+        List<Access> named = needsRightOnTopic(request) ? List.of() : namedIn(request);
         KafkaPrincipal ofTicket = tickets.userOf(authorization);
         Proof proof = ofTicket != null ? Proof.TICKET : proofOf(authorization, session);
         Callable<@Nullable Refusal> check = () -> {
@@ -152,14 +161,18 @@ public final class HttpRights {
                     from,
                     "HTTP",
                     session == null ? SecurityProtocol.PLAINTEXT : SecurityProtocol.SSL);
-            account.setMayReadNotes(forNotes == null
-                    || (!mustLogIn(caller, proof, forNotes) && new Question(caller, authorizer).wouldAllow(forNotes)));
-            return proof == Proof.TICKET
-                            && needed.operation() == AclOperation.READ
-                            && session == null
-                            && !from.isLoopbackAddress()
-                    ? TICKET_WITHOUT_TLS
-                    : mayDo(caller, needed, mustLogIn(caller, proof, needed));
+            account.setViewer(viewerOf(caller));
+            if (proof == Proof.TICKET
+                    && needed.operation() == AclOperation.READ
+                    && session == null
+                    && !from.isLoopbackAddress()) {
+                return TICKET_WITHOUT_TLS;
+            }
+            Refusal refusal = mayDo(caller, needed, mustLogIn(caller, proof, needed));
+            for (Access each : named) {
+                refusal = refusal == null ? mayDo(caller, each, false) : refusal;
+            }
+            return refusal;
         };
         Refusal ifUnknown = isLoaded.getAsBoolean() ? WRONG_PASSWORD : NOT_LOADED;
         CompletableFuture<@Nullable Refusal> result = new CompletableFuture<>();
@@ -198,29 +211,41 @@ public final class HttpRights {
                     request.path().startsWith(RECORDS) ? AclOperation.READ : AclOperation.DESCRIBE_CONFIGS,
                     Route.part(request, 2));
         }
+        if (request.path().equals(LocalRoute.PATH)) {
+            return Access.toCluster(AclOperation.CLUSTER_ACTION);
+        }
         boolean commands =
                 request.path().startsWith(STEP_MODE) && request.method().equals(HttpMethod.POST);
         return Access.toCluster(commands ? AclOperation.ALTER : AclOperation.DESCRIBE);
     }
 
-    /** Null for a request whose answer has none. Other brokers get them for all groups and topics. */
-    private static @Nullable Access neededForNotes(HttpServerRequest request) {
-        if (request.path().equals(LocalRoute.PATH)) {
-            return Access.toCluster(AclOperation.CLUSTER_ACTION);
-        }
-        if (!request.path().equals(WHY)) {
-            return null;
+    /** The topics and the group that a request asks for by name. */
+    private static List<Access> namedIn(HttpServerRequest request) {
+        if (request.path().equals(STREAM)) {
+            return List.of();
         }
         try {
-            String group = request.getParam("group");
-            String topic = request.getParam("topic");
-            if (group != null) {
-                return Access.toGroup(AclOperation.DESCRIBE, group);
-            }
-            return topic == null ? null : Access.toTopic(AclOperation.DESCRIBE, topic);
+            PartitionName partition = PartitionName.parse(request.getParam("partition", ""));
+            Stream<Access> topics = Stream.of(
+                            OF_ONE_TOPIC.stream().anyMatch(request.path()::startsWith) ? Route.part(request, 2) : null,
+                            request.getParam("topic"),
+                            partition == null ? null : partition.topic())
+                    .filter(topic -> topic != null && Topic.isValid(topic))
+                    .map(topic -> Access.toTopic(AclOperation.DESCRIBE, topic));
+            return Stream.concat(
+                            topics,
+                            Stream.ofNullable(request.getParam("group"))
+                                    .map(group -> Access.toGroup(AclOperation.DESCRIBE, group)))
+                    .toList();
         } catch (IllegalArgumentException malformed) {
-            return null; // the router refuses it
+            return List.of(); // the router refuses it
         }
+    }
+
+    private Viewer viewerOf(Caller caller) {
+        return new Viewer(
+                () -> Sight.of(new Question(caller, authorizer.forOneRequest())),
+                authorizer.mayWait() ? pluginThreads : Runnable::run);
     }
 
     private void run(Callable<@Nullable Refusal> check, CompletableFuture<@Nullable Refusal> result) {
@@ -279,7 +304,8 @@ public final class HttpRights {
     }
 
     private @Nullable Refusal mayDo(Caller caller, Access access, boolean mustLogIn) {
-        boolean isOfTopic = access.type() == ResourceType.TOPIC;
+        String kind = access.type().name().toLowerCase(Locale.ROOT);
+        String resource = access.type() == ResourceType.CLUSTER ? kind : kind + " " + Phrases.cut(access.name());
         if (!mustLogIn && new Question(caller, authorizer).allows(access)) {
             return null;
         }
@@ -287,12 +313,13 @@ public final class HttpRights {
                 ? new Refusal(
                         UNAUTHORIZED,
                         "this needs the name and password of a user, or a client certificate, with the right to "
-                                + access.operation() + (isOfTopic ? " topic " + access.name() : " the cluster"))
+                                + access.operation() + (access.type() == ResourceType.CLUSTER ? " the " : " ")
+                                + resource)
                 : new Refusal(
                         FORBIDDEN,
                         caller.principal() + " lacks a right: kafka-acls --add --allow-principal " + caller.principal()
                                 + " --operation " + access.operation().name().replace("_", "")
-                                + (isOfTopic ? " --topic " + access.name() : " --cluster"));
+                                + " --" + resource);
     }
 
     /** In the audit log, a request is one that describes the cluster. */

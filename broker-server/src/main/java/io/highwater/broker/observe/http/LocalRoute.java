@@ -1,11 +1,7 @@
 package io.highwater.broker.observe.http;
 
 import com.fasterxml.jackson.databind.exc.ValueInstantiationException;
-import io.highwater.broker.inspection.Cause;
-import io.highwater.broker.inspection.GroupFacts;
 import io.highwater.broker.inspection.InspectionRequest;
-import io.highwater.broker.inspection.InspectionResponse;
-import io.highwater.broker.inspection.Note;
 import io.highwater.broker.observe.history.HistoryQuery;
 import io.highwater.broker.observe.status.BrokerStatus;
 import io.highwater.scheduling.Clock;
@@ -19,7 +15,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code /api/local}: what this broker knows about itself, for other brokers and scripts. Takes an
+ * {@code /api/local}: what this broker knows about itself, for other brokers. Takes an
  * {@link InspectionRequest} as JSON, see {@link LocalFormat}. Event loops.
  */
 public final class LocalRoute implements HttpRoutes {
@@ -66,10 +62,9 @@ public final class LocalRoute implements HttpRoutes {
             HttpServerRequest request, Supplier<String> text) {
         JsonObject question = parse(text.get());
         if (!LocalFormat.asksCoordinators(question)) {
-            return answer(question, request);
+            return answer(question);
         }
-        ClientAccount.of(request)
-                .onLoop(() -> answersOfCoordinators.answer(request, () -> answer(parse(text.get()), request)));
+        ClientAccount.of(request).onLoop(() -> answersOfCoordinators.answer(request, () -> answer(parse(text.get()))));
         return null;
     }
 
@@ -84,8 +79,8 @@ public final class LocalRoute implements HttpRoutes {
         }
     }
 
-    private CompletionStage<? extends Record> answer(JsonObject json, HttpServerRequest request) {
-        boolean mayReadNotes = ClientAccount.of(request).mayReadNotes();
+    private CompletionStage<? extends Record> answer(JsonObject json) {
+
         try {
             if (json.getValue("history") != null) {
                 HistoryQuery query =
@@ -99,23 +94,12 @@ public final class LocalRoute implements HttpRoutes {
             LocalFormat.checkVersion(json);
             return status.answer(Json.read(json, InspectionRequest.class))
                     .thenApply(response -> new LocalFormat.Response(
-                            LocalFormat.VERSION,
-                            status.nodeId(),
-                            status.clusterId(),
-                            mayReadNotes ? response : withoutNotes(response)));
+                            LocalFormat.VERSION, status.nodeId(), status.clusterId(), response));
         } catch (IllegalArgumentException e) {
             // Jackson wraps what a record says about its members.
             Throwable cause = e.getCause() instanceof ValueInstantiationException refused ? refused.getCause() : null;
             throw refusal(BAD_REQUEST, String.valueOf((cause == null ? e : cause).getMessage()));
         }
-    }
-
-    private InspectionResponse withoutNotes(InspectionResponse response) {
-        GroupFacts facts = response.groupFacts();
-        Note hint = new Note(
-                Cause.NOT_SHOWN,
-                "Broker " + status.nodeId() + " tells who has done what only to users with ClusterAction.");
-        return facts == null || facts.notes().isEmpty() ? response : response.with(facts.with(List.of(hint)));
     }
 
     private static CompletionException refusal(int status, String sentence) {

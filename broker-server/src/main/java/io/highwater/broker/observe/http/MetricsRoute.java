@@ -50,20 +50,21 @@ final class MetricsRoute implements HttpRoutes, AutoCloseable {
         }
         HttpServerResponse response = request.response().setChunked(true).putHeader("Content-Type", PROMETHEUS_TEXT);
         ClientAccount client = ClientAccount.of(request);
+        Viewer viewer = client.viewer();
         // Scrapes go on, however full the other routes keep the pool.
         client.inTurn(queue, () -> underWay.get() == 0 || client.hasRoom(), turn -> {
             underWay.incrementAndGet();
             try {
-                threads.execute(() -> write(request, client, new ScrapeStream(response, client, turn)));
+                threads.execute(() -> write(request, client, viewer, new ScrapeStream(response, client, turn)));
             } catch (RejectedExecutionException e) {
                 LOG.debug("a scrape comes too late: the broker stops");
             }
         });
     }
 
-    private void write(HttpServerRequest request, ClientAccount client, ScrapeStream stream) {
+    private void write(HttpServerRequest request, ClientAccount client, Viewer viewer, ScrapeStream stream) {
         try {
-            stream.send(metrics::scrape);
+            stream.send(sink -> metrics.scrape(sink, viewer.sights().get()));
             client.onLoop(() -> request.response().end().onFailure(Answers::wentAway));
         } catch (Exception | Error e) {
             client.onLoop(() -> broken(request, e));

@@ -5,6 +5,7 @@ import io.highwater.broker.config.TopicSettings;
 import io.highwater.broker.observe.http.AnswerThread;
 import io.highwater.broker.observe.http.HttpPeers;
 import io.highwater.broker.observe.status.BrokerStatus;
+import io.highwater.broker.observe.status.Peers;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.QuorumState;
 import io.highwater.scheduling.Clock;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param currentConfig the settings now
  * @param status what this node knows about itself
  * @param peers the other brokers, to be asked the same
+ * @param leaders the same for positions alone, by Kafka's protocol
  * @param image the cluster's metadata, the newest
  * @param controllerId the active controller, -1 if it is not known
  * @param topicSettings how topics are set
@@ -38,6 +40,7 @@ public record ConsoleContext(
         Vertx vertx,
         BrokerStatus status,
         HttpPeers peers,
+        Peers leaders,
         Supplier<ClusterImage> image,
         IntSupplier controllerId,
         TopicSettings topicSettings,

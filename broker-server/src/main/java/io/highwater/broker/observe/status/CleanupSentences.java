@@ -9,6 +9,7 @@ import io.highwater.broker.inspection.ReplicaState;
 import io.highwater.storage.compaction.DirtyRange;
 import io.highwater.storage.log.LogAges;
 import io.highwater.storage.log.LogSettings;
+import java.time.Duration;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -70,7 +71,7 @@ record CleanupSentences(
         if (idleMs > limitMs || (isHeld && state.isUnderMinIsr() && ageMs > limitMs)) {
             return new Sentence(isHeld ? HELD : ageMs, limit + oldest + " are " + atNextCheck());
         }
-        String when = " can be deleted in " + duration(limitMs - Math.max(0, idleMs))
+        String when = " can be deleted in " + duration(roundedToDays(limitMs - Math.max(0, idleMs)))
                 + (ages.first().isActive() ? ", if nothing more is written." : ".");
         return new Sentence(
                 ageMs,
@@ -164,5 +165,12 @@ record CleanupSentences(
 
     private String name() {
         return state.topic() + "-" + state.partition();
+    }
+
+    /** A duration is otherwise cut off, so that almost 7 days would be 6. */
+    private static long roundedToDays(long ms) {
+        return ms < Duration.ofDays(2).toMillis()
+                ? ms
+                : ms + Duration.ofHours(12).toMillis();
     }
 }

@@ -34,6 +34,7 @@ public final class CommitMarks {
     private static final long PACE_MS = 90_000;
 
     private final LongSupplier monotonicMs;
+    private final GroupTurns turns;
     private volatile Map<String, Map<PartitionName, Marks>> byGroup = Map.of();
 
     /**
@@ -56,9 +57,15 @@ public final class CommitMarks {
     /** Knows no group yet. */
     public CommitMarks(LongSupplier monotonicMs) {
         this.monotonicMs = monotonicMs;
+        this.turns = new GroupTurns(monotonicMs);
     }
 
-    /** The result of a check. Partitions that it lacks are forgotten. One thread. */
+    /** What the checks have found in each group. */
+    public GroupTurns turns() {
+        return turns;
+    }
+
+    /** The result of a check. A group that it lacks may only wait for its turn. One thread. */
     public void onChecked(List<Seen> all) {
         long nowMs = monotonicMs.getAsLong();
         Map<String, Map<PartitionName, Marks>> next = new HashMap<>();
@@ -66,6 +73,11 @@ public final class CommitMarks {
             Marks before = byGroup.getOrDefault(seen.group, Map.of()).get(seen.partition);
             next.computeIfAbsent(seen.group, id -> new TreeMap<>()).put(seen.partition, next(before, seen, nowMs));
         }
+        byGroup.forEach((group, marks) -> {
+            if (marks.values().stream().allMatch(each -> nowMs - each.last.atMs <= MAX_PAUSE_MS)) {
+                next.putIfAbsent(group, marks);
+            }
+        });
         byGroup = next;
     }
 

@@ -8,14 +8,15 @@ import io.highwater.coordination.group.GroupRequestContext;
 import io.highwater.scheduling.Clock;
 import java.net.InetAddress;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseGroup;
 import org.apache.kafka.common.message.ListGroupsRequestData;
@@ -75,46 +76,58 @@ public final class CoordinatedGroups {
         this.offsetsTimeoutMs = offsetsTimeoutMs;
     }
 
-    /** All of them; those that cannot be asked are missing. Never fails. */
-    CompletionStage<List<CoordinatedGroup>> all() {
-        return matching(id -> true).thenApply(Listing::groups).exceptionally(failure -> List.of());
-    }
-
     /**
      * Some of the groups.
      *
      * @param isReady false if groups are still being loaded, or could not be loaded
-     * @param isCut whether a limit was reached
+     * @param isCut whether the last of the groups lacks offsets
+     * @param asked those of {@code groups}, as they were listed
+     * @param leftOut those beyond the limits
      * @param pendingOffsets those whose offsets an open transaction is about to change
      */
-    record Listing(boolean isReady, boolean isCut, List<CoordinatedGroup> groups, Set<String> pendingOffsets) {
-        static final Listing NONE = new Listing(true, false, List.of(), Set.of());
-        static final Listing NOT_READY = new Listing(false, false, List.of(), Set.of());
+    record Listing(
+            boolean isReady,
+            boolean isCut,
+            List<CoordinatedGroup> groups,
+            List<ListedGroup> asked,
+            List<ListedGroup> leftOut,
+            Set<String> pendingOffsets) {
+        static final Listing NONE = new Listing(true, false, List.of(), List.of(), List.of(), Set.of());
+        static final Listing NOT_READY = new Listing(false, false, List.of(), List.of(), List.of(), Set.of());
     }
 
-    /** Those with these ids. Fails if the coordinator is closed. */
+    /** Those with these ids, by id. Fails if the coordinator is closed. */
     CompletableFuture<Listing> matching(Predicate<String> ids) {
+        return matching(ids, UnaryOperator.identity());
+    }
+
+    /** @param order gets them by id, and puts the most wanted first */
+    CompletableFuture<Listing> matching(Predicate<String> ids, UnaryOperator<List<ListedGroup>> order) {
         if (!groups.isInUse()) {
             return CompletableFuture.completedFuture(
                     groups.loadFailures().isEmpty() ? Listing.NONE : Listing.NOT_READY);
         }
         return groups.listGroups(caller(ApiKeys.LIST_GROUPS, LIST_VERSION), new ListGroupsRequestData())
                 .thenCompose(listed -> {
-                    List<ListedGroup> wanted = listed.groups().stream()
+                    List<ListedGroup> wanted = order.apply(listed.groups().stream()
                             .filter(group -> ids.test(group.groupId()))
-                            .toList();
+                            .distinct() // Kafka lists a group or offset twice after a change of it was undone
+                            .sorted(Comparator.comparing(ListedGroup::groupId))
+                            .toList());
                     Set<String> pending = ConcurrentHashMap.newKeySet();
-                    return describe(wanted, pending)
+                    return describe(wanted.subList(0, Math.min(wanted.size(), mostGroups)), pending)
                             .thenApply(found -> new Listing(
                                     listed.errorCode() == Errors.NONE.code(),
-                                    wanted.size() > mostGroups || offsetCount(found) == mostOffsets,
+                                    found.stream()
+                                                    .mapToInt(group ->
+                                                            group.committed().size())
+                                                    .sum()
+                                            == mostOffsets,
                                     found,
+                                    wanted.subList(0, found.size()),
+                                    wanted.subList(found.size(), wanted.size()),
                                     pending));
                 });
-    }
-
-    private static int offsetCount(List<CoordinatedGroup> found) {
-        return found.stream().mapToInt(group -> group.committed().size()).sum();
     }
 
     /** How many there are; the library's own gauges are up to a minute old. Fails while the coordinator loads. */
@@ -130,12 +143,7 @@ public final class CoordinatedGroups {
     }
 
     /** @param pending gets the groups whose offsets an open transaction is about to change */
-    private CompletableFuture<List<CoordinatedGroup>> describe(List<ListedGroup> listed, Set<String> pending) {
-        List<ListedGroup> some = listed.stream()
-                .distinct() // Kafka lists a group or offset twice after a change of it was undone
-                .sorted((one, other) -> one.groupId().compareTo(other.groupId()))
-                .limit(mostGroups)
-                .toList();
+    private CompletableFuture<List<CoordinatedGroup>> describe(List<ListedGroup> some, Set<String> pending) {
         CompletableFuture<Map<String, GroupMembers.Members>> members = GroupMembers.of(groups, some);
         List<CompletableFuture<Offsets>> offsets = some.stream()
                 .map(group -> group.groupType().equalsIgnoreCase(GroupMembers.SHARE)
@@ -153,7 +161,7 @@ public final class CoordinatedGroups {
         List<CoordinatedGroup> told = new ArrayList<>();
         int left = mostOffsets;
         int roomForMembers = maxAssigned;
-        for (int i = 0; i < some.size(); i++) {
+        for (int i = 0; i < some.size() && left > 0; i++) {
             ListedGroup group = some.get(i);
             Offsets read = offsets.get(i).join();
             List<Committed> committed =

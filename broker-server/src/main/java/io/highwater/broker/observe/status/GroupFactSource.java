@@ -29,12 +29,19 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
 
 /** Answers a {@link GroupQuery}. Any thread. */
 final class GroupFactSource {
     /** Of a node that does not serve as a broker yet. */
     static final GroupFacts NOT_READY = GroupFacts.none(false);
 
+    /** In one regular check. */
+    private static final int MAX_CHECKED_GROUPS = 5_000;
+
+    private static final int MAX_CHECKED_OFFSETS = 50_000;
+    private static final long CHECK_TIMEOUT_MS = 3_000;
     private static final int MAX_HOLD_UPS = 3;
     private static final int MAX_UNFINISHED = 1_000;
 
@@ -42,6 +49,7 @@ final class GroupFactSource {
     private static final long REPEATED_WITHIN_MS = 60_000;
 
     private final CoordinatedGroups groups;
+    private final CoordinatedGroups groupsOfCheck;
     private final Clock clock;
     private final GroupHistory history;
     private final TrafficMetrics traffic;
@@ -60,6 +68,8 @@ final class GroupFactSource {
         this.image = image;
         this.marks = marks;
         this.groups = new CoordinatedGroups(coordination, clock);
+        this.groupsOfCheck = new CoordinatedGroups(
+                coordination, MAX_CHECKED_GROUPS, MAX_CHECKED_OFFSETS, CHECK_TIMEOUT_MS, 0, clock);
         this.history = coordination.history();
         this.traffic = traffic;
         this.unfinished = unfinished;
@@ -68,25 +78,62 @@ final class GroupFactSource {
     /** Never fails. */
     CompletableFuture<GroupFacts> answer(GroupQuery query) {
         if (!query.asCoordinator()) {
-            return CompletableFuture.completedFuture(facts(query, true, false, List.of()));
+            return CompletableFuture.completedFuture(facts(query, GroupFacts.none(true)));
         }
-        return groups.matching(id -> query.group() == null || query.group().equals(id))
-                .thenApply(listing -> {
-                    long nowMs = clock.wallMs();
-                    var commits = traffic.commits().since(nowMs - REPEATED_WITHIN_MS);
-                    List<GroupDetails> found = listing.groups().stream()
-                            .map(group -> details(
-                                    group,
-                                    listing.pendingOffsets().contains(group.id()),
-                                    progress(group, commits.getOrDefault(Phrases.cut(group.id()), List.of()), nowMs)))
-                            .filter(group -> query.topic() == null || reads(group, query.topic()))
-                            .toList();
-                    return facts(query, listing.isReady(), listing.isCut(), found);
-                })
-                .exceptionally(failure -> facts(query, false, false, List.of()));
+        GroupTurns turns = marks.turns();
+        return (query.isCheck()
+                        ? groupsOfCheck.matching(id -> true, turns::forCheck)
+                        : groups.matching(
+                                id -> query.group() == null || query.group().equals(id),
+                                all -> turns.forAnswer(all, query.topic())))
+                .thenApply(listing -> facts(query, listed(query, listing)))
+                .exceptionally(failure -> facts(query, NOT_READY));
     }
 
-    private GroupFacts facts(GroupQuery query, boolean isReady, boolean isCut, List<GroupDetails> found) {
+    /** Only the groups. One that is left out is no gap if the check has cleared it. */
+    private GroupFacts listed(GroupQuery query, CoordinatedGroups.Listing listing) {
+        long nowMs = clock.wallMs();
+        var commits = traffic.commits().since(nowMs - REPEATED_WITHIN_MS);
+        int whole =
+                listing.groups().size() - (listing.isCut() && listing.groups().size() > 1 ? 1 : 0);
+        List<GroupDetails> found = listing.groups().stream()
+                .limit(whole)
+                .map(group -> details(
+                        group,
+                        listing.pendingOffsets().contains(group.id()),
+                        progress(group, commits.getOrDefault(Phrases.cut(group.id()), List.of()), nowMs)))
+                .filter(group -> query.topic() == null || reads(group, query.topic()))
+                .toList();
+        boolean isCut = listing.isCut() && listing.groups().size() == 1;
+        int unlisted = 0;
+        for (ListedGroup group : Stream.concat(listing.asked().stream().skip(whole), listing.leftOut().stream())
+                .toList()) {
+            GroupTurns.Result cleared = marks.turns().cleared(group);
+            isCut |= cleared == null;
+            unlisted += cleared != null
+                            && (query.topic() == null || cleared.topics().contains(query.topic()))
+                    ? 1
+                    : 0;
+        }
+        List<String> cleared = listing.asked().stream()
+                .filter(group -> !query.isCheck() && marks.turns().cleared(group) != null)
+                .map(ListedGroup::groupId)
+                .toList();
+        return new GroupFacts(
+                listing.isReady(),
+                isCut,
+                found,
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                cleared,
+                unlisted);
+    }
+
+    private GroupFacts facts(GroupQuery query, GroupFacts listed) {
+        List<GroupDetails> found = listed.groups();
         Set<String> ids = query.group() == null
                 ? found.stream().map(each -> each.group().id()).collect(Collectors.toSet())
                 : Set.of(query.group());
@@ -106,14 +153,16 @@ final class GroupFactSource {
                         || each.group().equals(Phrases.cut(query.group())))
                 .toList();
         return new GroupFacts(
-                isReady,
-                isCut,
+                listed.ready(),
+                listed.more(),
                 found,
                 reports(history.events().of(ids::contains)),
                 missed,
                 holding,
                 answers,
-                notes(query, found));
+                notes(query, found),
+                listed.cleared(),
+                listed.unlisted());
     }
 
     private List<Note> notes(GroupQuery query, List<GroupDetails> found) {

@@ -24,6 +24,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -51,8 +52,8 @@ public final class GroupLagSource implements GroupMetrics.View {
     /** After that, a consumer group has its last committed offsets, and a share group has none. */
     private static final long OFFSETS_TIMEOUT_MS = 1_500;
 
-    private static final CompletableFuture<List<CoordinatedGroup>> ANSWERED =
-            CompletableFuture.completedFuture(List.of());
+    private static final CompletableFuture<CoordinatedGroups.Listing> ANSWERED =
+            CompletableFuture.completedFuture(CoordinatedGroups.Listing.NONE);
 
     private final GroupCoordination groups;
     private final CoordinatedGroups local;
@@ -60,7 +61,7 @@ public final class GroupLagSource implements GroupMetrics.View {
     private final RemoteLag elsewhere;
     private final Clock clock;
     private final KnownTimestamps times = new KnownTimestamps();
-    private CompletableFuture<List<CoordinatedGroup>> asked = ANSWERED;
+    private CompletableFuture<CoordinatedGroups.Listing> asked = ANSWERED;
 
     /** A committed offset, and the place for its sample. */
     private record Lag(Committed committed, List<Offset> samples, int index) {
@@ -95,20 +96,20 @@ public final class GroupLagSource implements GroupMetrics.View {
     }
 
     @Override
-    public synchronized List<GroupSample> groups() {
+    public synchronized Optional<List<GroupSample>> groups() {
         if (!asked.isDone()) {
-            return List.of(); // an earlier scrape has waited in vain
+            return Optional.empty(); // an earlier scrape has waited in vain
         }
-        asked = local.all().toCompletableFuture();
+        asked = local.matching(id -> true);
         try {
-            List<CoordinatedGroup> found = asked.get(COORDINATOR_PATIENCE_MS, TimeUnit.MILLISECONDS);
+            CoordinatedGroups.Listing found = asked.get(COORDINATOR_PATIENCE_MS, TimeUnit.MILLISECONDS);
             asked = ANSWERED;
-            return samples(found);
+            return found.isReady() ? Optional.of(samples(found.groups())) : Optional.empty();
         } catch (TimeoutException | ExecutionException e) {
-            return List.of();
+            return Optional.empty();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return List.of();
+            return Optional.empty();
         }
     }
 
@@ -123,7 +124,7 @@ public final class GroupLagSource implements GroupMetrics.View {
                         .add(new Lag(each, offsets, offsets.size()));
                 offsets.add(new Offset(each.topic(), each.partition(), each.offset(), -1, -1));
             }
-            samples.add(new GroupSample(group.id(), Math.max(0, group.members()), offsets));
+            samples.add(new GroupSample(group.id(), group.members(), offsets, !group.offsetsUnknown()));
         }
         fillIn(byPartition, elsewhere.of(positionsForLeaders(byPartition), LEADER_PATIENCE_MS));
         return samples;
@@ -161,7 +162,10 @@ public final class GroupLagSource implements GroupMetrics.View {
                     each.set(offset(each.committed, unread.range(), unread.timestampMs()));
                 }
             }
-            Partition partition = unanswered.isEmpty() ? null : hosted(entry.getKey());
+            TopicPartition name = entry.getKey();
+            Partition partition = unanswered.isEmpty() || elsewhere.isBehindHere(name.topic(), name.partition())
+                    ? null
+                    : hosted(name);
             if (partition != null) {
                 readHere(partition, unanswered, clock.monotonicMs() < stopAtMs);
             }

@@ -23,6 +23,7 @@ import io.highwater.storage.dir.DiskSpace;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -39,6 +40,9 @@ public final class NodeFactSource {
 
     /** So is a follower in the ISR that has not fetched for so long. */
     public static final long SILENT_FOLLOWER_MS = 5_000;
+
+    /** Other open transactions are reported only while there is room. */
+    private static final long IDLE_TRANSACTION_MS = 30_000;
 
     private static final int MAX_TOPICS = 20_000;
     private static final Duration SPACE_HOLDS = Duration.ofSeconds(2);
@@ -80,7 +84,8 @@ public final class NodeFactSource {
                         .filter(partition ->
                                 !partition.isGone() && partition.role().leading())
                         .map(inspection)
-                        .filter(NodeFactSource::isInTrouble)
+                        .filter(each -> isInTrouble(each) || idleMsOfTransaction(each) >= 0)
+                        .sorted(Comparator.comparing(each -> !isInTrouble(each)))
                         .limit(InspectionRequest.MOST_REPLICAS)
                         .toList();
         List<NodeFacts.TopicUsage> topics = query.usage() ? usage() : List.of();
@@ -89,7 +94,8 @@ public final class NodeFactSource {
                 partitions.offlineCount(),
                 troubled,
                 topics,
-                troubled.size() == InspectionRequest.MOST_REPLICAS || topics.size() == MAX_TOPICS,
+                (troubled.size() == InspectionRequest.MOST_REPLICAS && isInTrouble(troubled.getLast()))
+                        || topics.size() == MAX_TOPICS,
                 readers(query.readers()),
                 health.get(),
                 query.refusedClients()
@@ -114,11 +120,19 @@ public final class NodeFactSource {
                 || state.isUnderMinIsr()
                 || !state.damaged().isEmpty()
                 || (remote != null && remote.problem() != null)
-                || leader.openTransaction() != null
+                || idleMsOfTransaction(answer) >= IDLE_TRANSACTION_MS
                 || leader.waiting().stream().anyMatch(write -> write.ageMs() >= SLOW_WRITE_MS)
                 || leader.followers().stream()
                         .anyMatch(follower ->
                                 isLate(follower) && leader.inSyncReplicas().contains(follower.replicaId()));
+    }
+
+    /** -1 if none is open. */
+    private static long idleMsOfTransaction(ReplicaAnswer answer) {
+        LeaderState leader = answer.state() == null ? null : answer.state().asLeader();
+        return leader == null || leader.openTransaction() == null
+                ? -1
+                : Math.max(0, leader.openTransaction().idleMs());
     }
 
     /** It has not fetched, or fetches without getting on, as with a full disk. */

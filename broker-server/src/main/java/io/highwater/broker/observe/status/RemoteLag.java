@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RemoteLag {
     /** What is older is not known any more. */
-    static final long KEPT_MS = 300_000;
+    static final long KEPT_MS = 60_000;
 
     /** To one leader in one go, of {@link InspectionRequest#MOST_POSITIONS} each; what is beyond is not asked. */
     static final int MOST_QUESTIONS = 4;

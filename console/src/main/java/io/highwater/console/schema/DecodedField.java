@@ -1,4 +1,4 @@
-package io.highwater.cli.records;
+package io.highwater.console.schema;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -11,8 +11,6 @@ import com.fasterxml.jackson.databind.node.LongNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import com.fasterxml.jackson.databind.util.RawValue;
-import io.highwater.console.schema.Decoded;
-import io.highwater.console.schema.JsonInput;
 import java.io.IOException;
 import java.nio.CharBuffer;
 import java.util.HexFormat;
@@ -26,11 +24,11 @@ import org.jspecify.annotations.Nullable;
  * an edit, which it encodes, from a copy, which keeps its bytes. A tool such as jq may change the spacing, the order of fields and the spelling of numbers.
  * Before version 1.7, jq also rounds each number to a double.
  */
-final class DecodedField {
-    static final String NAME = "decoded";
+public final class DecodedField {
+    public static final String NAME = "decoded";
 
     /** Ends the name of the field that has the schema of the key or value. */
-    static final String SCHEMA = "Schema";
+    public static final String SCHEMA = "Schema";
 
     /** Of a key or value. With so many, the line still fits the limits of {@code produce}. */
     private static final int MAX_BYTES = 1 << 20;
@@ -50,7 +48,7 @@ final class DecodedField {
                     .build())
             .build());
 
-    enum State {
+    public enum State {
         /** Or absent. */
         UNCHANGED,
         /** Only in digits that a double lacks. */
@@ -62,7 +60,7 @@ final class DecodedField {
     private DecodedField() {}
 
     /** Null if neither part has a schema. */
-    static @Nullable ObjectNode of(@Nullable Decoded key, @Nullable Decoded value, boolean inAscii) {
+    public static @Nullable ObjectNode of(@Nullable Decoded key, @Nullable Decoded value, boolean inAscii) {
         if (key == null && value == null) {
             return null;
         }
@@ -73,7 +71,7 @@ final class DecodedField {
         return written.put(CHECKSUM, checksum(asRead));
     }
 
-    static State stateOf(JsonNode field) throws IOException {
+    public static State stateOf(JsonNode field) throws IOException {
         if (field.isMissingNode() || field.isNull()) {
             return State.UNCHANGED;
         }
