@@ -36,6 +36,8 @@ public record Contents(
     public static final ConfigResource ALL_BROKERS = new ConfigResource(ConfigResource.Type.BROKER, "");
 
     /**
+     * One topic.
+     *
      * @param minFactor the fewest replicas that a partition has once all requested moves have ended
      * @param maxFactor the most
      * @param fewestReplicas the fewest that a partition has now, without those that are being added
@@ -54,6 +56,8 @@ public record Contents(
             Map<String, String> inForce) {}
 
     /**
+     * The settings of the brokers.
+     *
      * @param inForce the settings of one broker, without those that it hides
      * @param hidden the names of those
      * @param dynamic the settings of {@link #ALL_BROKERS}

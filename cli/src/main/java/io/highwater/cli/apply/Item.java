@@ -79,7 +79,7 @@ public sealed interface Item permits Item.Topic, Item.Acl, Item.Quota, Item.User
         }
     }
 
-    /** @param password null if it is set elsewhere */
+    /** A SCRAM user, whose password is null if it is set elsewhere. */
     record User(String name, @Nullable Password password, Line line) implements Item {
         @Override
         public String key() {

@@ -15,9 +15,9 @@ class TimestampRuleTest {
     void aRetentionThatWasNotReadIsCalledTheDefault(boolean isAssumed, String words) throws IOException {
         TimestampRule rule = new TimestampRule(false, 604_800_000, Long.MAX_VALUE, Long.MAX_VALUE, isAssumed);
 
-        assertThat(rule.doubt(SECONDS_OF_2020 * 1_000, false)).contains("older than " + words + " of ");
+        assertThat(rule.retentionInWords()).isEqualTo(words + " of 7 days");
         assertThatIOException()
                 .isThrownBy(() -> rule.doubt(SECONDS_OF_2020, false))
-                .withMessageContaining("or " + words + " would delete");
+                .withMessageContaining("or " + words + " of 7 days would delete");
     }
 }

@@ -13,6 +13,7 @@ import io.highwater.broker.observe.http.Route;
 import io.highwater.broker.observe.http.Viewer;
 import io.highwater.console.step.ClusterSteps;
 import io.highwater.console.step.StepCommand;
+import io.highwater.console.step.StepReport;
 import io.highwater.console.view.ClusterView;
 import io.highwater.console.view.Covered;
 import io.highwater.console.view.EventCursor;
@@ -24,7 +25,6 @@ import io.vertx.core.http.HttpServerRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -80,7 +80,7 @@ public final class ApiRoutes implements HttpRoutes {
                         "sort",
                         "topic",
                         "group"),
-                Route.get("/api/step", json(request -> viewer -> steps.on(StepCommand.LOOK, -1))),
+                Route.get("/api/step", json(request -> viewer -> step(viewer, StepCommand.LOOK, -1))),
                 Route.post("/api/step/hold", json(this::stepCommand), "broker", "follower"),
                 Route.post("/api/step/release", json(this::stepCommand), "broker", "follower"),
                 Route.post("/api/step/expire", json(this::stepCommand), "broker"),
@@ -257,13 +257,15 @@ public final class ApiRoutes implements HttpRoutes {
         if (verb.equals("release") && follower < 0) {
             throw new BadRequestException(BAD_REQUEST, "say whose fetch is to be released: ?follower=ID");
         }
-        return viewer -> steps.on(new StepCommand(verb, follower), leader).thenApply(report -> {
-            if (report == null) {
-                throw new CompletionException(new BadRequestException(
-                        UNAVAILABLE, "broker " + leader + " does not answer; it may have done it, or not"));
-            }
-            return report;
-        });
+        return viewer -> step(viewer, new StepCommand(verb, follower), leader);
+    }
+
+    private CompletionStage<StepReport> step(Viewer viewer, StepCommand command, int leader) {
+        return steps.on(command, leader)
+                .thenCompose(report -> report == null
+                        ? CompletableFuture.failedFuture(new BadRequestException(
+                                UNAVAILABLE, "broker " + leader + " does not answer; it may have done it, or not"))
+                        : viewer.sees(report::seenBy));
     }
 
     /** A node without metadata cannot say that something does not exist. */

@@ -69,7 +69,9 @@ public final class HistoryRoute implements HttpRoutes {
                 .thenCompose(seen -> seen.coverage().filtered()
                                 && seen.body().groups().stream().allMatch(each -> each.lag() < 0)
                         ? CompletableFuture.failedFuture(
-                                new BadRequestException(FORBIDDEN, "this needs Describe on all topics of the group"))
+                                new BadRequestException(
+                                        FORBIDDEN,
+                                        "the group has a topic that this user may not describe, or its topics are not known now"))
                         : history.of(query));
     }
 }

@@ -30,10 +30,11 @@ final class Edits {
     }
 
     private boolean isSame(JsonNode value, JsonNode before) {
-        return value.isNumber() && before.isNumber()
-                ? value.decimalValue().compareTo(before.decimalValue()) == 0
-                        || (isRounded(value) && value.doubleValue() == before.doubleValue())
-                : value.equals(before);
+        if (!value.isNumber() || !before.isNumber()) {
+            return value.equals(before);
+        }
+        return value.decimalValue().compareTo(before.decimalValue()) == 0
+                || (isRounded(value) && value.doubleValue() == before.doubleValue());
     }
 
     private boolean isRounded(JsonNode number) {

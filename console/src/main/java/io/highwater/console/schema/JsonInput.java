@@ -51,20 +51,18 @@ public final class JsonInput {
 
     /** The same with the limits of another parser. */
     public static JsonNode exactly(JsonParser parser) throws IOException {
-        return MAPPER.readValue(
-                                new JsonParserDelegate(parser) {
-                                    @Override
-                                    public NumberTypeFP getNumberTypeFP() throws IOException {
-                                        // A decimal has no negative zero.
-                                        return getTextCharacters()[getTextOffset()] == '-' && getDoubleValue() == 0
-                                                ? NumberTypeFP.DOUBLE64
-                                                : NumberTypeFP.BIG_DECIMAL;
-                                    }
-                                },
-                                JsonNode.class)
-                        instanceof JsonNode tree
-                ? tree
-                : NullNode.getInstance();
+        JsonNode tree = MAPPER.readValue(
+                new JsonParserDelegate(parser) {
+                    @Override
+                    public NumberTypeFP getNumberTypeFP() throws IOException {
+                        // A decimal has no negative zero.
+                        return getTextCharacters()[getTextOffset()] == '-' && getDoubleValue() == 0
+                                ? NumberTypeFP.DOUBLE64
+                                : NumberTypeFP.BIG_DECIMAL;
+                    }
+                },
+                JsonNode.class);
+        return tree == null ? NullNode.getInstance() : tree;
     }
 
     /** Whether a tool that reads numbers as doubles would change it. */

@@ -1,5 +1,6 @@
 package io.highwater.console.step;
 
+import io.highwater.broker.inspection.Sight;
 import io.highwater.console.view.Coverage;
 import java.util.List;
 
@@ -18,4 +19,16 @@ public record StepReport(boolean enabled, List<Hold> holding, List<HeldFetch> he
      * @param follower the broker that sends them
      */
     public record Hold(int leader, int follower) {}
+
+    /** Without the partitions that a user may not describe. */
+    public StepReport seenBy(Sight sight) {
+        List<HeldFetch> shown = held.stream()
+                .map(each -> new HeldFetch(
+                        each.leader(),
+                        each.follower(),
+                        each.ageMs(),
+                        Sight.only(each.partitions(), from -> sight.ofTopic(from.topic()))))
+                .toList();
+        return new StepReport(enabled, holding, shown, coverage.seenBy(sight));
+    }
 }

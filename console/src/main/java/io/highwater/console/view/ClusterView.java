@@ -335,24 +335,22 @@ public final class ClusterView {
 
     /** The selected groups and how far they lag. */
     public CompletionStage<Covered<GroupsReport>> groups(Viewer viewer, Selection selection) {
-        return shown(viewer, groups.get(() -> askForGroups(null)))
-                .thenCompose(all -> all.body().more()
-                                && (selection.group() != null
-                                        || !selection.filter().isEmpty())
-                        ? searchGroups(viewer, all, selection)
-                        : CompletableFuture.completedFuture(
-                                selectedGroups.get(all, selection, () -> GroupMerge.select(all, selection))));
+        return groups.get(() -> askForGroups(null)).thenCompose(all -> {
+            boolean isNamed = selection.group() != null || !selection.filter().isEmpty();
+            return shown(
+                            viewer,
+                            all.body().more() && isNamed
+                                    ? foundGroups.get(all, selection, () -> searchGroups(all, selection))
+                                    : CompletableFuture.completedFuture(all))
+                    .thenApply(seen -> seen.coverage().filtered() || isNamed
+                            ? GroupMerge.select(seen, selection)
+                            : selectedGroups.get(seen, selection, () -> GroupMerge.select(seen, selection)));
+        });
     }
 
     /** If not all groups were read, the coordinators look for the wanted names. */
-    private CompletionStage<Covered<GroupsReport>> searchGroups(
-            Viewer viewer, Covered<GroupsReport> all, Selection selection) {
-        return shown(
-                        viewer,
-                        foundGroups.get(
-                                all.coverage(),
-                                selection,
-                                () -> askForGroups(new GroupNames(selection.group(), selection.filter()))))
+    private CompletionStage<Covered<GroupsReport>> searchGroups(Covered<GroupsReport> all, Selection selection) {
+        return askForGroups(new GroupNames(selection.group(), selection.filter()))
                 .thenApply(named -> {
                     GroupsReport found = named.body();
                     GroupsReport report = new GroupsReport(
@@ -360,7 +358,7 @@ public final class ClusterView {
                             found.complete(),
                             Math.max(found.total(), all.body().total()),
                             found.groups());
-                    return GroupMerge.select(new Covered<>(report, named.coverage()), selection);
+                    return new Covered<>(report, named.coverage());
                 });
     }
 

@@ -88,7 +88,9 @@ final class GroupMerge {
         boolean isCut = byCoordinator.values().stream().anyMatch(GroupPages.Read::isCut);
         gaps.when(isCut, "Some groups or offsets are missing: a coordinator has more than are read.");
         gaps.when(
-                all.stream().anyMatch(group -> group.lag() < 0),
+                byCoordinator.values().stream()
+                        .flatMap(read -> read.groups().stream())
+                        .anyMatch(CoordinatedGroup::offsetsUnknown),
                 "Some lags are not known: the offsets of a group could not be read.");
         gaps.when(
                 all.stream().flatMap(group -> group.partitions().stream()).anyMatch(each -> each.lag() == null),
@@ -192,7 +194,10 @@ final class GroupMerge {
                 group.state(),
                 group.members(),
                 coordinator,
-                group.offsetsUnknown() ? -1 : sum,
+                group.offsetsUnknown()
+                                || (!partitions.isEmpty() && partitions.stream().allMatch(each -> each.lag() == null))
+                        ? -1
+                        : sum,
                 uncommitted(group),
                 List.copyOf(partitions),
                 group.assigned());

@@ -21,7 +21,7 @@ public record GroupsReport(boolean more, boolean complete, int total, List<Group
      * @param state as Kafka names it
      * @param members how many, -1 if that is not known
      * @param coordinator the broker that coordinates it
-     * @param lag of all partitions whose lag is known; -1 if its offsets could not be read, or some are hidden
+     * @param lag of all partitions whose lag is known; -1 if none is, or if some offsets are unread or hidden
      * @param uncommitted partitions of its topics that may have records, and in which it has not committed
      * @param partitions by topic and index
      * @param assigned its members with their partitions; none if there are too many to list

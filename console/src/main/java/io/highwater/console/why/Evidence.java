@@ -344,7 +344,7 @@ record Evidence(
                 .orElseGet(() -> new LongTransaction(
                         open.firstOffset(),
                         open.idleMs(),
-                        "a transaction of producer " + open.producerId(),
+                        "a transaction",
                         "No coordinator has reported it. It is aborted once all have confirmed that; see also kafka-transactions find-hanging.",
                         open.idleMs(),
                         knowsAllTransactions() && open.idleMs() >= ABORT_MS));

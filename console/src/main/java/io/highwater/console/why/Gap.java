@@ -11,8 +11,7 @@ record Gap(int broker, Kind kind, String predicate) {
     enum Kind {
         /** It was asked, and no answer came. The predicate has its address. */
         UNANSWERED,
-        /** It does not lead a partition that the metadata give it. The predicate names that. */
-        NOT_LEADER,
+
         /** The predicate is the same for any broker. */
         OTHER
     }
@@ -32,7 +31,7 @@ record Gap(int broker, Kind kind, String predicate) {
         return first.sentence()
                 + switch (first.kind) {
                     case UNANSWERED -> " No answer came from " + others + " either.";
-                    case NOT_LEADER -> " The same holds for other partitions on " + others + ".";
+
                     case OTHER -> " The same holds for " + others + ".";
                 };
     }

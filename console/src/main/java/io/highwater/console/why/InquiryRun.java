@@ -339,7 +339,7 @@ final class InquiryRun {
             if (Errors.KAFKA_STORAGE_ERROR.name().equals(answer.error())) {
                 lost.put(asked.get(i), broker);
             } else if (!onLeader(broker, answer)) {
-                gap(broker, Gap.Kind.NOT_LEADER, "should lead " + asked.get(i) + ", but does not answer as its leader");
+                gap(broker, "does not answer as the leader of a partition that it should lead");
             }
         }
         NodeFacts node = response.node();

@@ -1,5 +1,6 @@
 package io.highwater.console.why;
 
+import io.highwater.broker.inspection.Cause;
 import io.highwater.broker.inspection.CoordinatedGroup.Committed;
 import io.highwater.broker.inspection.GroupEventReport;
 import io.highwater.broker.inspection.GroupFacts.GroupDetails;
@@ -22,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -98,19 +100,32 @@ public final class SetbackWatch {
             });
         }
         marks.onChecked(seen);
+        Map<String, Long> joins = evidence.facts().values().stream()
+                .flatMap(known -> known.events().stream())
+                .filter(each -> Cause.MEMBER_JOINED.is(each.cause())
+                        && evidence.wallMs() - each.wallMs() <= RecentEvents.FLAP_WINDOW_MS)
+                .collect(Collectors.groupingBy(GroupEventReport::group, Collectors.counting()));
         for (Coordinated group : activeFirst) {
+            boolean flaps = joins.getOrDefault(group.id(), 0L) >= RecentEvents.FLAP_RETURNS
+                    && RecentEvents.of(evidence.events(group.id()), evidence.wallMs())
+                                    .returnsMs()
+                                    .size()
+                            >= RecentEvents.FLAP_RETURNS;
             marks.turns()
                     .onChecked(
-                            group.id(), judged(result, group.details(), setbacks.getOrDefault(group.id(), List.of())));
+                            group.id(),
+                            judged(result, group.details(), setbacks.getOrDefault(group.id(), List.of()), flaps));
         }
         LagTotals lags = LagTotals.of(evidence, result.offsets());
         inquiry.self().history().addLags(lags.byGroup(), lags.isCut());
     }
 
     /** A group is suspect if a diagnosis could find trouble in it. */
-    private static GroupTurns.Result judged(GroupSurvey.Result result, GroupDetails details, List<Setback> setbacks) {
+    private static GroupTurns.Result judged(
+            GroupSurvey.Result result, GroupDetails details, List<Setback> setbacks, boolean flaps) {
         ClusterImage image = result.evidence().image();
-        boolean isSuspect = details.group().offsetsUnknown()
+        boolean isSuspect = flaps
+                || details.group().offsetsUnknown()
                 || details.rebalance() != null
                 || details.status() != null
                 || !details.holdUps().isEmpty()

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.resource.ResourcePattern;
 
@@ -39,7 +40,7 @@ record VisibleEvidence(Sight sight) {
                         mapped(nodes.facts(), (id, facts) -> node(facts, all.image())),
                         nodes.conditions(),
                         nodes.gaps()),
-                mapped(all.facts(), (id, facts) -> groups(facts, partlyHidden)),
+                mapped(all.facts(), (id, facts) -> groups(facts, partlyHidden, all.image())),
                 all.leaders(),
                 all.lost(),
                 all.full(),
@@ -52,7 +53,7 @@ record VisibleEvidence(Sight sight) {
                         .toList());
     }
 
-    private GroupFacts groups(GroupFacts all, Set<String> partlyHidden) {
+    private GroupFacts groups(GroupFacts all, Set<String> partlyHidden, ClusterImage image) {
         return new GroupFacts(
                 all.ready(),
                 all.more(),
@@ -65,6 +66,7 @@ record VisibleEvidence(Sight sight) {
                         all.events(),
                         each -> sight.ofGroup(each.group())
                                 && !partlyHidden.contains(each.group())
+                                && !namesHiddenTopic(each.text(), image)
                                 && (!Cause.OPEN_TRANSACTION.is(each.cause())
                                         || sight.ofTransaction(ResourcePattern.WILDCARD_RESOURCE))),
                 only(all.missedReads(), each -> sight.ofTopic(each.topic())),
@@ -73,6 +75,13 @@ record VisibleEvidence(Sight sight) {
                         each -> isShown(each.group(), each.partition().topic())),
                 only(all.offsetAnswers(), each -> isShown(each.group(), each.topic())),
                 only(all.notes(), note -> partlyHidden.isEmpty() || note.cause().startsWith("TOPIC_")));
+    }
+
+    /** A group may have left the topic that an event is about. */
+    private boolean namesHiddenTopic(String text, ClusterImage image) {
+        return Stream.of(text.split("[^\\w.-]+", -1))
+                .flatMap(word -> Stream.of(word, word.replaceFirst("(-\\d+)?\\.?$", "")))
+                .anyMatch(word -> image.topic(word) != null && !sight.ofTopic(word));
     }
 
     private NodeFacts node(NodeFacts all, ClusterImage image) {

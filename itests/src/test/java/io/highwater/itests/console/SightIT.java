@@ -205,7 +205,9 @@ class SightIT {
                     .get();
             job.initTransactions();
             job.beginTransaction();
-            IntStream.range(0, 4712).forEach(each -> job.send(new ProducerRecord<>("payroll", "pay")));
+            for (int each = 0; each < 4712; each++) {
+                var unused = job.send(new ProducerRecord<>("payroll", "pay"));
+            }
             job.flush();
             try (var refused = Clients.producer(
                     cluster.bootstrapServers(), login(cluster, "broker", "client.id", "refused-client"))) {

@@ -211,7 +211,7 @@ public final class HttpRights {
                     request.path().startsWith(RECORDS) ? AclOperation.READ : AclOperation.DESCRIBE_CONFIGS,
                     Route.part(request, 2));
         }
-        if (request.path().equals(LocalRoute.PATH)) {
+        if (request.path().equals(LocalRoute.PATH) || request.path().equals(STEP_MODE + "/local")) {
             return Access.toCluster(AclOperation.CLUSTER_ACTION);
         }
         boolean commands =

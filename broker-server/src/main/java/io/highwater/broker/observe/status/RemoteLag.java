@@ -111,7 +111,7 @@ final class RemoteLag {
                 || !Objects.equals(mark.topicId, topicId(image.get(), position))) {
             return null;
         }
-        Dated dated = dates.get(position);
+        Dated dated = isDated(position, image.get()) ? dates.get(position) : null;
         return new Unread(
                 position.topic(),
                 position.partition(),
@@ -127,7 +127,8 @@ final class RemoteLag {
         for (Position each : positions) {
             PartitionView view = now.partition(each.topic(), each.partition());
             if (view != null && hasOtherLeader(view)) {
-                byLeader.computeIfAbsent(view.leader(), id -> new ArrayList<>()).add(each);
+                byLeader.computeIfAbsent(view.leader(), id -> new ArrayList<>())
+                        .add(isDated(each, now) ? Position.atEnd(partition(each)) : each);
             }
         }
         // A leader may have no time for all, so the least current come first. Among equals it opens each segment once.
@@ -148,6 +149,17 @@ final class RemoteLag {
             }
         });
         return asked;
+    }
+
+    /** Then its leader need not read the record again. */
+    private boolean isDated(Position position, ClusterImage now) {
+        Dated dated = dates.get(position);
+        Mark mark = marks.get(partition(position));
+        return dated != null
+                && mark != null
+                && dated.timestampMs >= 0
+                && Objects.equals(dated.topicId, topicId(now, position))
+                && dated.offset == Math.max(position.offset(), mark.range.logStartOffset());
     }
 
     private void ask(BrokerView leader, List<Position> positions, ClusterImage now, Questions asked) {
