@@ -85,6 +85,17 @@ class WhyRefusalsTest {
     }
 
     @Test
+    void anApplyThatAsksForRoomIsNoRefusedClient() {
+        var sender = new RefusalReport.Sender("10.0.0.1", "SSL", "highwater-apply", "");
+        var subject = new RefusalReport.Subject("__cluster_metadata", "", "", "");
+        var refusal = new RefusalReport("INVALID_REQUEST", "CreateTopics", sender, subject, "", 1, 0, 0, 0);
+
+        assertThat(cluster(why(new NodeFacts.RefusedClients(List.of(refusal), List.of())))
+                        .findings())
+                .isEmpty();
+    }
+
+    @Test
     void aCopyThatAsksForItsRightsIsNoTrouble() {
         var sender = new RefusalReport.Sender("10.0.0.1", "SSL", "highwater-copy", "User:bob");
         var subject = new RefusalReport.Subject("__highwater_positions", "", "", "");

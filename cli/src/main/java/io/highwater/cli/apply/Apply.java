@@ -60,6 +60,7 @@ public final class Apply {
     private final Map<Item.User, String> passwords = new LinkedHashMap<>();
 
     private boolean keepsPassword;
+    private boolean lacksPassword;
 
     private Apply(
             ClusterFile file,
@@ -196,7 +197,15 @@ public final class Apply {
                                     + " if that is meant, add --allow-locking-out " + user.principal());
                 }
             } catch (IOException e) {
-                mistakes.add(user.line(), "the password of " + user.name() + " is missing: " + e.getMessage());
+                String missing = "the password of " + user.name() + " is missing: " + e.getMessage();
+                if (access.users.contains(user)) {
+                    mistakes.add(user.line(), missing);
+                } else { // that must not keep a right from being revoked
+                    keepsPassword = true;
+                    lacksPassword = true;
+                    out.println(
+                            Phrases.printable(user.line() + ": " + missing + ". The user keeps the one that it has."));
+                }
             }
         }
     }
@@ -240,7 +249,7 @@ public final class Apply {
                             later.stream().map(each -> each.resource().name()).toList())
                     + " has to wait until the replicas have moved. Run this command again to set it.");
         }
-        return left.count() == 0 && (hasMoved || !options.waits()) ? 0 : DIFFERS;
+        return left.count() == 0 && !lacksPassword && (hasMoved || !options.waits()) ? 0 : DIFFERS;
     }
 
     /** A topic gets its own values before a default changes, and returns to a default after that, so none is wrong in between. */

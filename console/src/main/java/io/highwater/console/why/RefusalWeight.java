@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -58,7 +59,11 @@ enum RefusalWeight {
     /** @param topicIsMissing whether it names a topic that does not exist now */
     static RefusalWeight of(RefusalReport refusal, boolean topicIsMissing) {
         String cause = refusal.cause();
-        if (NEVER_TROUBLE.contains(cause)) {
+        // By this name apply asks whether there is room for all partitions of its files, and expects the refusal.
+        if (refusal.sender().clientId().equals("highwater-apply")
+                && refusal.subject().topic().equals(Topic.CLUSTER_METADATA_TOPIC_NAME)) {
+            return HIDDEN;
+        } else if (NEVER_TROUBLE.contains(cause)) {
             return NOTE;
         }
         boolean isSteady = refusal.steadyMs() >= STEADY_MS

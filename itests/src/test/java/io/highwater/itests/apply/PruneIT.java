@@ -137,6 +137,13 @@ class PruneIT {
                     .doesNotContain("first");
             assertThat(logsIn(port, "first")).containsOnly(true);
 
+            assertThat(apply(
+                            cluster,
+                            service.replace("file: secret", "variable: NOT_SET").replace("allow: write", "allow: read"),
+                            "--prune"))
+                    .matches(run -> run.exitCode() == 3 && run.out().contains("Made 2 changes."));
+            assertThat(apply(cluster, service, "--prune").exitCode()).isZero();
+
             Files.writeString(secret, "second");
             assertThat(apply(cluster, service).out()).contains("Set 1 password again", "No differences.");
             cluster.awaitSameMetadata();

@@ -134,13 +134,13 @@ final class RemoteLag {
         // A leader may have no time for all, so the least current come first. Among equals it opens each segment once.
         Map<Position, Long> readAtMs = new HashMap<>();
         dates.forEach((position, dated) -> readAtMs.put(position, dated.readAtMs));
-        Comparator<Position> order = Comparator.<Position>comparingLong(
-                        each -> readAtMs.getOrDefault(each, Long.MIN_VALUE))
+        Comparator<Position> order = Comparator.<Position>comparingLong(each ->
+                        each.offset() == Long.MAX_VALUE ? Long.MAX_VALUE : readAtMs.getOrDefault(each, Long.MIN_VALUE))
                 .thenComparing(Position::topic)
                 .thenComparingInt(Position::partition);
         Questions asked = new Questions(new ArrayList<>(), new ArrayList<>());
-        byLeader.forEach((id, led) -> {
-            led.sort(order);
+        byLeader.forEach((id, all) -> {
+            List<Position> led = all.stream().distinct().sorted(order).toList();
             BrokerView leader = now.broker(id);
             for (int from = 0, i = 0; leader != null && from < led.size() && i < MOST_QUESTIONS; i++) {
                 int to = Math.min(led.size(), from + InspectionRequest.MOST_POSITIONS);
