@@ -32,7 +32,7 @@ export class Verdict {
   doubt() {
     if (this.#root.dataset.level === 'well') {
       mark(this.#root, 'data-level', 'unknown');
-      say(byId('verdict-summary'), 'The state of the cluster is not known: a broker or the controller has stopped answering.');
+      say(byId('verdict-summary'), 'The state of the cluster is not known: a broker or the controller has not answered in time.');
     }
   }
 

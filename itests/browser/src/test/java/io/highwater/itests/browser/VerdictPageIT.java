@@ -3,6 +3,7 @@ package io.highwater.itests.browser;
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static io.highwater.itests.browser.LiveViewPage.picture;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.microsoft.playwright.Browser;
 import com.microsoft.playwright.Locator;
@@ -11,6 +12,7 @@ import io.highwater.harness.OwnThread;
 import io.highwater.testkit.HeldRequests;
 import io.highwater.testkit.HighwaterCluster;
 import io.highwater.testkit.HighwaterTestCluster;
+import io.highwater.testkit.TestBroker;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -94,6 +96,53 @@ class VerdictPageIT {
             assertThat(page.locator("#brokers")).isVisible();
             assertThat(page.locator("#brokers li").evaluateAll(IS_ANY_CUT_OFF)).isEqualTo(false);
             assertThat(live.errors()).isEmpty();
+        }
+    }
+
+    @Test
+    @HighwaterCluster(brokers = 3, config = "highwater.http.port=0")
+    void theVerdictIsNotGreenOnceTheHeaderKnowsOfAFreeze(HighwaterTestCluster cluster, Browser browser) {
+        try (LiveViewPage live = LiveViewPage.open(browser, cluster.broker(1), 1280, 900)) {
+            Page page = live.page();
+            assertThat(page.locator("#verdict")).hasAttribute("data-level", "well");
+
+            cluster.broker(2).pause();
+            cluster.broker(3).pause();
+
+            assertThat(page.locator("#sum-controller")).hasText("none");
+            assertThat(page.locator("#verdict").getAttribute("data-level")).isNotEqualTo("well");
+            picture(page, "just-frozen");
+            cluster.broker(2).resume();
+            cluster.broker(3).resume();
+            assertThat(page.locator("#verdict")).hasAttribute("data-level", "well");
+        }
+    }
+
+    @Test
+    void aNodeWithoutAQuorumShowsNoEmptyCluster(Browser browser) throws Exception {
+        int port = 9_504; // below those that the kit and the other tests choose
+        try (var cluster = HighwaterTestCluster.builder()
+                        .brokers(3)
+                        .config(1, "highwater.http.port", "" + port)
+                        .topic("orders", 1)
+                        .start();
+                Page page = browser.newPage()) {
+            cluster.brokers().forEach(TestBroker::kill);
+            Thread alone = Thread.ofPlatform().start(cluster.broker(1)::start);
+            await().ignoreExceptions()
+                    .pollInSameThread()
+                    .until(() -> page.navigate("http://127.0.0.1:" + port + "/").ok());
+
+            assertThat(page.locator("#verdict-summary")).containsText("waits for a quorum");
+            assertThat(page.locator("#unread")).isVisible();
+            assertThat(page.locator("#main")).isHidden();
+            assertThat(page.locator("#sum-partitions")).hasText("not known");
+            picture(page, "alone");
+
+            cluster.broker(2).start();
+            alone.join();
+            assertThat(page.locator("#main")).containsText("orders");
+            assertThat(page.locator("#unread")).isHidden();
         }
     }
 
