@@ -40,7 +40,8 @@ final class LogStarts {
             Flow flow = each.getKey();
             if (!CopyTarget.takesDeletions(flow.job)) {
                 continue;
-            } else if (writers.may(flow.job.target.name(), AclOperation.DELETE)) {
+            }
+            if (writers.may(flow.job.target.name(), AclOperation.DELETE)) {
                 allowed.put(flow.target(), each.getValue());
             } else {
                 refused.add(flow);
