@@ -22,6 +22,8 @@ final class ApplyCommand extends Command {
             "accept that it loses what a node or this command would need; can be repeated");
     private final Option<Boolean> moveKeys =
             flag("--allow-moving-keys", "accept more partitions, which send keys to other partitions");
+    private final Option<Boolean> open =
+            flag("--allow-opening", "accept that a resource loses its last ACL, and may then be open to everyone");
     private final Option<Boolean> noWait = flag("--no-wait", "do not wait for the moves of a new replication factor");
 
     ApplyCommand() {
@@ -60,6 +62,7 @@ final class ApplyCommand extends Command {
                 prune.isGiven(),
                 dropRecords.isGiven(),
                 moveKeys.isGiven(),
+                open.isGiven(),
                 Set.copyOf(lockOut.values()));
         try {
             return Apply.run(file, options, cluster.namedOrLocal(!dryRun.isGiven(), Map.of()), out, err);

@@ -1,9 +1,9 @@
 package io.highwater.testkit;
 
 import io.highwater.cli.apply.ClusterFile;
+import io.highwater.cli.apply.FileSettings;
 import io.highwater.cli.apply.Item;
 import io.highwater.cli.apply.Ownership;
-import io.highwater.cli.apply.Settings;
 import io.highwater.text.Phrases;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -76,7 +76,7 @@ final class FileForTests {
             factor = (short) brokers;
             note("caps the replication factor at " + brokers + " for", topic.name());
         }
-        Settings settings = topic.settings();
+        FileSettings settings = topic.settings();
         return new Item.Topic(
                 topic.name(),
                 topic.partitions(),
@@ -85,12 +85,12 @@ final class FileForTests {
                 topic.line());
     }
 
-    private Settings fit(Settings settings, String owner) {
-        SortedMap<String, Settings.Value> kept = new TreeMap<>(settings.byName());
+    private FileSettings fit(FileSettings settings, String owner) {
+        SortedMap<String, FileSettings.Value> kept = new TreeMap<>(settings.byName());
         if (!hasStore && kept.keySet().removeIf(OF_TIERING.asMatchPredicate())) {
             note("has no tiered store, and skips its settings in", owner);
         }
-        return new Settings(kept, settings.line());
+        return new FileSettings(kept, settings.line());
     }
 
     private boolean hasPassword(Item.User user) {

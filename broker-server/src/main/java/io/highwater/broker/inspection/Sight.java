@@ -29,7 +29,7 @@ public final class Sight {
         return new Sight(null);
     }
 
-    /** Whoever may act as a node can fetch all logs anyway. */
+    /** A user with {@code ClusterAction} sees everything, because it can fetch all logs anyway. */
     public static Sight of(ClientRequest user) {
         return new Sight(user.mayActAsNode() ? null : user);
     }

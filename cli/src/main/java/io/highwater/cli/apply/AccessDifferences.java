@@ -71,7 +71,7 @@ public final class AccessDifferences {
     }
 
     /** Of an item that cannot be compared, or of a claim to such items. */
-    private Optional<Line> firstLine(List<? extends Item> items) {
+    private Optional<FileLine> firstLine(List<? extends Item> items) {
         return items.isEmpty()
                 ? Optional.ofNullable(file.owned().first())
                 : Optional.of(items.getFirst().line());
@@ -81,7 +81,7 @@ public final class AccessDifferences {
         file.acls().stream().filter(acl -> !present.contains(acl.binding())).forEach(acls::add);
         Set<AclBinding> wanted = file.acls().stream().map(Acl::binding).collect(Collectors.toSet());
         for (AclBinding acl : present) {
-            Line owner = wanted.contains(acl) ? null : file.owned().of(acl);
+            FileLine owner = wanted.contains(acl) ? null : file.owned().of(acl);
             if (owner != null) {
                 surplusAcls.add(new Acl(acl, owner));
             }
@@ -98,7 +98,7 @@ public final class AccessDifferences {
             }
         }
         present.forEach((entity, values) -> values.forEach((name, value) -> {
-            Line owner =
+            FileLine owner =
                     wanted.contains(List.of(entity, name)) ? null : file.owned().of(entity);
             if (owner != null) {
                 surplusQuotas.add(new Quota(entity, name, value, owner));
@@ -118,7 +118,7 @@ public final class AccessDifferences {
             }
         }
         for (String name : others) {
-            Line owner = file.owned().ofPassword(name);
+            FileLine owner = file.owned().ofPassword(name);
             if (owner != null) {
                 surplusUsers.add(new User(name, null, owner));
             }

@@ -36,9 +36,9 @@ final class AclEntries {
             .toList();
 
     /** The principals with an entry that allows, and those with an empty one. */
-    final Map<String, Line> granted = new LinkedHashMap<>();
+    final Map<String, FileLine> granted = new LinkedHashMap<>();
 
-    final Map<String, Line> revoked = new LinkedHashMap<>();
+    final Map<String, FileLine> revoked = new LinkedHashMap<>();
 
     private final YamlNodes yaml;
     private final Mistakes mistakes;
@@ -112,8 +112,8 @@ final class AclEntries {
         }
     }
 
-    private void checkRevoked(String principal, Line line) {
-        Line revoking = revoked.get(principal);
+    private void checkRevoked(String principal, FileLine line) {
+        FileLine revoking = revoked.get(principal);
         if (revoking != null) {
             mistakes.add(
                     line,

@@ -46,6 +46,7 @@ public final class Apply {
             boolean prunes,
             boolean mayDropRecords,
             boolean mayMoveKeys,
+            boolean mayOpen,
             Set<String> mayLockOut) {}
 
     private final ClusterFile file;
@@ -100,6 +101,12 @@ public final class Apply {
         DifferencesText.lines(all).forEach(out::println);
         Optional.ofNullable(DifferencesText.beyond(file, all.cluster, reader.questions.topicNames()))
                 .ifPresent(out::println);
+        if (file.owned().whole() != null && all.cluster.users() == null) {
+            out.println("Users are not compared, because the cluster does not show them.");
+        }
+        if (file.owned().whole() != null && reader.questions.groupsWithSettings() == null) {
+            out.println("Only the groups in the files are compared, because the cluster does not list the others.");
+        }
         if (!all.underWay.isEmpty()) {
             out.println("The replication factor of " + Phrases.list(all.underWay) + " is still being changed.");
         }
@@ -156,12 +163,14 @@ public final class Apply {
             all.partitions.forEach(more -> mistakes.add(
                     more.topic().line(), DifferencesText.ofPartitions(more) + ", needs --allow-moving-keys"));
         }
-        lockout.openings()
-                .forEach(acl -> mistakes.add(
-                        acl.line(),
-                        "without the ACL " + DifferencesText.of(acl.binding())
-                                + ", allow.everyone.if.no.acl.found opens its resource to everyone;"
-                                + " give that another ACL, such as a deny"));
+        if (!options.mayOpen()) {
+            lockout.openings()
+                    .forEach(acl -> mistakes.add(
+                            acl.line(),
+                            "without the ACL " + DifferencesText.of(acl.binding())
+                                    + ", allow.everyone.if.no.acl.found=true opens its resource to everyone;"
+                                    + " give that another ACL, such as a deny, or add --allow-opening"));
+        }
         for (Lockout.Risk risk : lockout.risks()) {
             if (!options.mayLockOut().contains(risk.principal())) {
                 mistakes.add(
@@ -294,7 +303,7 @@ public final class Apply {
 
     /** So that no start brings them back from an older file, whatever has removed them. */
     private void remember(List<Item> items, ChangeRequests requests) throws IOException, InterruptedException {
-        List<Refusal> refusals = requests.alter(PreparedItems.adding(items));
+        List<RefusedItems> refusals = requests.alter(PreparedItems.adding(items));
         if (!refusals.isEmpty() && refusals.getFirst().error().is(Errors.INVALID_REQUEST)) {
             err.println(
                     "A broker before 0.11 cannot note these changes, so give all nodes the new files before they restart.");
@@ -351,7 +360,7 @@ public final class Apply {
     }
 
     /** A topic exists if a request was repeated, or another run was faster. It is compared at the end. */
-    private static void require(List<Refusal> refusals) {
+    private static void require(List<RefusedItems> refusals) {
         Mistakes mistakes = new Mistakes();
         refusals.stream()
                 .filter(refusal -> !refusal.error().is(Errors.TOPIC_ALREADY_EXISTS))

@@ -85,7 +85,7 @@ public final class ChangeRequests {
         this.validateOnly = validateOnly;
     }
 
-    public List<Refusal> create(List<Topic> topics) throws IOException, InterruptedException {
+    public List<RefusedItems> create(List<Topic> topics) throws IOException, InterruptedException {
         return createIn(Batches.of(
                 topics,
                 Batches.MAX_RECORDS,
@@ -95,7 +95,7 @@ public final class ChangeRequests {
     }
 
     /** In these requests, whatever their size. */
-    List<Refusal> createIn(List<List<Topic>> batches) throws IOException, InterruptedException {
+    List<RefusedItems> createIn(List<List<Topic>> batches) throws IOException, InterruptedException {
         return send("new topics", batches, List::of, "Create", some -> {
             var request = new CreateTopicsRequestData().setTimeoutMs(TIMEOUT_MS).setValidateOnly(validateOnly);
             some.forEach(topic -> request.topics().add(creatable(topic)));
@@ -112,7 +112,7 @@ public final class ChangeRequests {
     }
 
     /** The changes of one resource take effect together. */
-    public List<Refusal> alter(List<Change> changes) throws IOException, InterruptedException {
+    public List<RefusedItems> alter(List<Change> changes) throws IOException, InterruptedException {
         return send(
                 "settings",
                 Batches.of(grouped(changes, Change::resource), Batches.MAX_RECORDS, List::size),
@@ -133,7 +133,7 @@ public final class ChangeRequests {
                 });
     }
 
-    List<Refusal> addPartitions(List<Count> counts) throws IOException, InterruptedException {
+    List<RefusedItems> addPartitions(List<Count> counts) throws IOException, InterruptedException {
         return send(
                 "partitions",
                 Batches.of(
@@ -163,7 +163,8 @@ public final class ChangeRequests {
                 });
     }
 
-    public List<Refusal> alterQuotas(List<Quota> quotas, boolean removes) throws IOException, InterruptedException {
+    public List<RefusedItems> alterQuotas(List<Quota> quotas, boolean removes)
+            throws IOException, InterruptedException {
         return send(
                 "quotas",
                 Batches.of(grouped(quotas, Quota::entity), Batches.MAX_RECORDS, List::size),
@@ -195,7 +196,7 @@ public final class ChangeRequests {
     }
 
     /** Kafka cannot validate this and the following changes. */
-    public List<Refusal> createAcls(List<Acl> acls) throws IOException, InterruptedException {
+    public List<RefusedItems> createAcls(List<Acl> acls) throws IOException, InterruptedException {
         return send("new ACLs", clusterLast(acls, MAX_ACLS), List::of, "Alter", some -> {
             var request = new CreateAclsRequestData()
                     .setCreations(some.stream()
@@ -207,7 +208,7 @@ public final class ChangeRequests {
         });
     }
 
-    List<Refusal> deleteAcls(List<Acl> acls) throws IOException, InterruptedException {
+    List<RefusedItems> deleteAcls(List<Acl> acls) throws IOException, InterruptedException {
         return send("removed ACLs", clusterLast(acls, MAX_FILTERS), List::of, "Alter", some -> {
             var request = new DeleteAclsRequestData()
                     .setFilters(some.stream()
@@ -229,10 +230,10 @@ public final class ChangeRequests {
      * @param passwords null removes them
      * @param iterations of the users that exist
      */
-    public List<Refusal> alterUsers(
+    public List<RefusedItems> alterUsers(
             List<User> users, @Nullable Map<User, String> passwords, Map<String, Integer> iterations)
             throws IOException, InterruptedException {
-        List<Refusal> refusals = new ArrayList<>();
+        List<RefusedItems> refusals = new ArrayList<>();
         for (ScramMechanism mechanism : ScramMechanism.values()) {
             Set<Item> refused = refusals.stream()
                     .<Item>flatMap(each -> each.items().stream())
@@ -280,20 +281,20 @@ public final class ChangeRequests {
         return refusals;
     }
 
-    private <T> List<Refusal> send(
+    private <T> List<RefusedItems> send(
             String what,
             List<List<T>> batches,
             Function<T, List<? extends Item>> itemsOf,
             String operation,
             BatchSender.Exchange<T> exchange)
             throws IOException, InterruptedException {
-        List<Refusal> refusals = new ArrayList<>();
+        List<RefusedItems> refusals = new ArrayList<>();
         sender.send(
                 what,
                 batches,
                 validateOnly,
                 exchange,
-                (each, error) -> refusals.add(new Refusal(itemsOf.apply(each), operation, error)));
+                (each, error) -> refusals.add(new RefusedItems(itemsOf.apply(each), operation, error)));
         return refusals;
     }
 

@@ -19,18 +19,18 @@ import org.jspecify.annotations.Nullable;
  */
 public record ClusterFile(
         String name,
-        Settings.@Nullable Value clusterId,
+        FileSettings.@Nullable Value clusterId,
         Ownership owned,
-        Settings defaults,
+        FileSettings defaults,
         List<Item.Topic> topics,
-        SortedMap<String, Settings> groups,
+        SortedMap<String, FileSettings> groups,
         List<Item.User> users,
         List<Item.Acl> acls,
         List<Item.Quota> quotas,
         List<String> notes) {
     /** Those of all brokers and of groups, as changes of a cluster that has none. */
     public List<Item.Change> settings() {
-        Map<ConfigResource, Settings> all = new LinkedHashMap<>(Map.of(Contents.ALL_BROKERS, defaults));
+        Map<ConfigResource, FileSettings> all = new LinkedHashMap<>(Map.of(Contents.ALL_BROKERS, defaults));
         groups.forEach((group, settings) -> all.put(new ConfigResource(ConfigResource.Type.GROUP, group), settings));
         List<Item.Change> changes = new ArrayList<>();
         all.forEach((resource, settings) -> settings.byName()

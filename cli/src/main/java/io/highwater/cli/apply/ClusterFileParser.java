@@ -29,33 +29,35 @@ final class ClusterFileParser {
     private final YamlNodes yaml = new YamlNodes(mistakes);
     private final AclEntries acls = new AclEntries(yaml, mistakes);
     private final QuotaEntries quotas = new QuotaEntries(yaml, mistakes);
-    private final Definitions<String, Settings.Value> cluster = new Definitions<>(mistakes, Settings.Value::text);
-    private final Definitions<String, Settings.Value> defaults = new Definitions<>(mistakes, Settings.Value::text);
-    private final Definitions<String, Settings> groups = new Definitions<>(mistakes, Settings::values);
+    private final Definitions<String, FileSettings.Value> cluster =
+            new Definitions<>(mistakes, FileSettings.Value::text);
+    private final Definitions<String, FileSettings.Value> defaults =
+            new Definitions<>(mistakes, FileSettings.Value::text);
+    private final Definitions<String, FileSettings> groups = new Definitions<>(mistakes, FileSettings::values);
     private final Definitions<String, Item.User> users =
             new Definitions<>(mistakes, user -> Optional.ofNullable(user.password()));
     private final Definitions<String, Item.Topic> topics = new Definitions<>(
             mistakes,
             topic -> Arrays.asList(
                     topic.partitions(), topic.replicationFactor(), topic.settings() == null ? null : topic.values()));
-    private final Map<String, Settings.Value> byUnifiedName = new HashMap<>();
+    private final Map<String, FileSettings.Value> byUnifiedName = new HashMap<>();
 
     /** The first line with each setting that Kafka 4 has dropped. */
-    private final Map<String, Line> dropped = new TreeMap<>();
+    private final Map<String, FileLine> dropped = new TreeMap<>();
 
     /** @param folder where the relative paths of passwords begin */
     void add(String text, String name, Path folder) {
         boolean isExported = text.startsWith(ClusterFileWriter.BEGIN, text.startsWith("\uFEFF") ? 1 : 0);
         if (isExported && text.lines().noneMatch(line -> line.strip().equals(ClusterFileWriter.END))) {
             throw Mistakes.only(
-                    new Line(name, (int) text.lines().count()),
+                    new FileLine(name, (int) text.lines().count()),
                     "the file is cut off: export has ended it with the line \"" + ClusterFileWriter.END
                             + "\". If you have shortened it yourself, add that line again");
         }
         YamlTree.Node root = YamlTree.of(text, name);
         try {
             Map<String, Field> parts = yaml.mapping(
-                    new Field("the file", new Line(name, root.line()), root),
+                    new Field("the file", new FileLine(name, root.line()), root),
                     List.of("cluster", "defaults", "topics", "groups", "users", "acls", "quotas"));
             yaml.mapping(parts.get("cluster"), List.of("id", "whole")).values().forEach(this::readClaim);
             readDefaults(parts.get("defaults"));
@@ -65,7 +67,7 @@ final class ClusterFileParser {
             yaml.list(parts.get("acls")).forEach(acls::read);
             yaml.list(parts.get("quotas")).forEach(quotas::read);
         } catch (StackOverflowError e) { // each mapping can merge the one before it
-            throw Mistakes.only(new Line(name, 1), "the file is nested too deeply");
+            throw Mistakes.only(new FileLine(name, 1), "the file is nested too deeply");
         }
     }
 
@@ -76,7 +78,7 @@ final class ClusterFileParser {
                 : List.<Item>of()) {
             Optional.ofNullable(DeadRules.mistakeIn(item)).ifPresent(mistake -> mistakes.add(item.line(), mistake));
         }
-        Map<String, Line> principals = new LinkedHashMap<>(acls.granted);
+        Map<String, FileLine> principals = new LinkedHashMap<>(acls.granted);
         acls.revoked.forEach(principals::putIfAbsent);
         quotas.entities.forEach((entity, line) -> Optional.ofNullable(
                         entity.entries().get(ClientQuotaEntity.USER))
@@ -84,7 +86,7 @@ final class ClusterFileParser {
         users.values().forEach(user -> principals.putIfAbsent(user.principal(), user.line()));
         acls.checkContradictions(quotas.all());
         mistakes.throwIfAny();
-        Settings.Value whole = cluster.byName().get("whole");
+        FileSettings.Value whole = cluster.byName().get("whole");
         return new ClusterFile(
                 name,
                 cluster.byName().get("id"),
@@ -93,7 +95,7 @@ final class ClusterFileParser {
                         principals,
                         acls.revoked,
                         quotas.entities),
-                new Settings(new TreeMap<>(defaults.byName()), new Line(name, 1)),
+                new FileSettings(new TreeMap<>(defaults.byName()), new FileLine(name, 1)),
                 topics.values(),
                 new TreeMap<>(groups.byName()),
                 users.values(),
@@ -111,7 +113,10 @@ final class ClusterFileParser {
             mistakes.add(field.line(), "whole needs true or false, not " + Phrases.quoted(text));
         } else if (text != null) {
             cluster.add(
-                    field.key(), new Settings.Value(text, field.line()), field.line(), "the cluster's " + field.key());
+                    field.key(),
+                    new FileSettings.Value(text, field.line()),
+                    field.line(),
+                    "the cluster's " + field.key());
         }
     }
 
@@ -132,8 +137,8 @@ final class ClusterFileParser {
         if (InternalTopics.contains(topic.key())) {
             mistakes.add(topic.line(), topic.key() + " is an internal topic, which the cluster manages itself");
         }
-        Settings.Value other = byUnifiedName.putIfAbsent(
-                Topic.unifyCollisionChars(topic.key()), new Settings.Value(topic.key(), topic.line()));
+        FileSettings.Value other = byUnifiedName.putIfAbsent(
+                Topic.unifyCollisionChars(topic.key()), new FileSettings.Value(topic.key(), topic.line()));
         if (other != null && !other.text().equals(topic.key())) {
             mistakes.add(
                     topic.line(),
@@ -210,8 +215,8 @@ final class ClusterFileParser {
         return null;
     }
 
-    private Settings settings(Field all) {
-        SortedMap<String, Settings.Value> settings = new TreeMap<>();
+    private FileSettings settings(Field all) {
+        SortedMap<String, FileSettings.Value> settings = new TreeMap<>();
         for (Field setting : yaml.mapping(all).values()) {
             if (TopicDefinition.TEMPORARY.contains(setting.key())) {
                 mistakes.add(
@@ -219,9 +224,9 @@ final class ClusterFileParser {
             } else if (SettingValues.isDropped(setting.key())) {
                 dropped.putIfAbsent(setting.key(), setting.line());
             } else {
-                settings.put(setting.key(), new Settings.Value(yaml.joined(setting), setting.line()));
+                settings.put(setting.key(), new FileSettings.Value(yaml.joined(setting), setting.line()));
             }
         }
-        return new Settings(settings, all.line());
+        return new FileSettings(settings, all.line());
     }
 }

@@ -94,7 +94,8 @@ public final class ClusterFiles {
             throw unreadable(name, e);
         }
         if (bytes.limit() > MAX_BYTES) {
-            throw Mistakes.only(new Line(name, 1), "the file is larger than " + Phrases.size(MAX_BYTES) + "; split it");
+            throw Mistakes.only(
+                    new FileLine(name, 1), "the file is larger than " + Phrases.size(MAX_BYTES) + "; split it");
         }
         try {
             return StandardCharsets.UTF_8.newDecoder().decode(bytes).toString();
@@ -102,7 +103,8 @@ public final class ClusterFiles {
             long breaks = IntStream.range(0, bytes.position())
                     .filter(at -> bytes.get(at) == '\n')
                     .count();
-            throw Mistakes.only(new Line(name, (int) breaks + 1), "this is not UTF-8; save the file in that encoding");
+            throw Mistakes.only(
+                    new FileLine(name, (int) breaks + 1), "this is not UTF-8; save the file in that encoding");
         }
     }
 

@@ -68,6 +68,18 @@ public record Contents(
             Set<String> hidden,
             Map<String, String> dynamic,
             List<Map<String, String>> ofEach) {
+        private static final String ALLOW_EVERYONE = "allow.everyone.if.no.acl.found";
+
+        /** Whether a resource without an ACL is known to be open. */
+        boolean allowEveryone() {
+            return Boolean.parseBoolean(inForce.getOrDefault(ALLOW_EVERYONE, "").strip());
+        }
+
+        /** Kafka hides the value if it is set. */
+        boolean mayAllowEveryone() {
+            return allowEveryone() || hidden.contains(ALLOW_EVERYONE);
+        }
+
         boolean areHighwater() {
             return inForce.keySet().stream().anyMatch(name -> name.startsWith("highwater."));
         }

@@ -7,7 +7,7 @@ import java.util.function.Function;
 
 /** What files define, by its name. Files may repeat a definition, but must not contradict each other. */
 final class Definitions<K, V> {
-    private record Defined<V>(V value, Line line) {}
+    private record Defined<V>(V value, FileLine line) {}
 
     private final Map<K, Defined<V>> all = new LinkedHashMap<>();
     private final Mistakes mistakes;
@@ -20,7 +20,7 @@ final class Definitions<K, V> {
     }
 
     /** @param label names it in a message */
-    void add(K name, V value, Line line, String label) {
+    void add(K name, V value, FileLine line, String label) {
         Defined<V> first = all.putIfAbsent(name, new Defined<>(value, line));
         if (first != null && !meaning.apply(first.value).equals(meaning.apply(value))) {
             mistakes.add(line, label + " contradicts " + first.line.from(line));

@@ -134,7 +134,7 @@ public final class Differences {
     /** Returns the values in force afterwards. */
     private Map<String, String> compareSettings(Topic topic, Contents.Topic now, int factor) {
         SortedMap<String, String> own = now.settings();
-        Settings given = topic.settings();
+        FileSettings given = topic.settings();
         if (given != null && own == null) {
             mistakes.add(topic.line(), "the restore of " + topic.name() + " is not complete, and owns its settings");
         }

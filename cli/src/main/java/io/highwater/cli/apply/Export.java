@@ -42,7 +42,7 @@ public final class Export {
                 addTopicsOnDisks(connection, brokers, names);
             }
             groups = reader.questions.groupsWithSettings();
-            contents = reader.read(names, Objects.requireNonNullElse(groups, List.of()), false);
+            contents = reader.read(names, Objects.requireNonNullElse(groups, List.of()), true);
         }
         var acls = contents.acls();
         var quotas = contents.quotas();
@@ -64,10 +64,9 @@ public final class Export {
         contents.groups().values().removeIf(Map::isEmpty);
         Map<String, Integer> users = new HashMap<>(Objects.requireNonNullElse(contents.users(), Map.of()));
         leaveOut(users.keySet(), DeadRules::ofUser, printable);
-        if (leaveOut(acls, DeadRules::of, printable)
-                && Boolean.parseBoolean(settings.inForce().get("allow.everyone.if.no.acl.found"))) {
+        if (leaveOut(acls, DeadRules::of, printable) && settings.mayAllowEveryone()) {
             notes.accept(
-                    "if that is a resource's only ACL, allow.everyone.if.no.acl.found opens the resource without it");
+                    "if that is a resource's only ACL, allow.everyone.if.no.acl.found=true opens the resource without it");
         }
         leaveOut(quotas.keySet(), DeadRules::of, printable);
         note(
@@ -115,7 +114,18 @@ public final class Export {
             Contents cluster, Contents.Brokers brokers, Consumer<String> notes) {
         SortedMap<String, String> defaults = new TreeMap<>();
         Map<String, String> ofBroker = SettingValues.defaults(brokers.inForce());
+        List<Map<String, String>> ofEach =
+                brokers.ofEach().stream().map(SettingValues::defaults).toList();
         for (String name : TopicDefinition.ESSENTIAL) {
+            String brokersName = TopicDefinition.fallbacks(name).getFirst().getKey();
+            List<String> values =
+                    ofEach.stream().map(each -> each.get(name)).distinct().toList();
+            if (values.size() > 1) {
+                defaults.put(brokersName, keepingMost(name, values));
+                notes.accept("the brokers differ in " + brokersName + ", with " + Phrases.list(values)
+                        + "; the file has " + defaults.get(brokersName));
+                continue;
+            }
             // A managed Kafka shows only some settings of its brokers.
             String inherited = cluster.topics().values().stream()
                     .filter(topic ->
@@ -124,7 +134,7 @@ public final class Export {
                     .filter(Objects::nonNull)
                     .findFirst()
                     .orElse(ofBroker.get(name));
-            defaults.put(TopicDefinition.fallbacks(name).getFirst().getKey(), inherited);
+            defaults.put(brokersName, inherited);
         }
         SortedSet<String> others = new TreeSet<>();
         brokers.dynamic().forEach((name, value) -> {
@@ -138,6 +148,13 @@ public final class Export {
             notes.accept("a file cannot have these settings of all brokers: " + Phrases.list(others));
         }
         return defaults;
+    }
+
+    private static String keepingMost(String name, List<String> values) {
+        return values.stream()
+                .reduce((kept, other) ->
+                        new RecordLoss(Map.of(name, other), Map.of(name, kept)).by(name) == null ? kept : other)
+                .orElseThrow();
     }
 
     /** The list of topics silently leaves out those that a user may not describe. The log directories have them all. */

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /** One thing that files ask for, or that a cluster has beyond them. */
 public sealed interface Item permits Item.Topic, Item.Acl, Item.Quota, Item.User, Item.Change {
     /** Where a file asks for it, or claims it. */
-    Line line();
+    FileLine line();
 
     /** Identifies it. Clusters store a hash of this text, so it must never change. */
     String key();
@@ -30,8 +30,8 @@ public sealed interface Item permits Item.Topic, Item.Acl, Item.Quota, Item.User
             String name,
             @Nullable Integer partitions,
             @Nullable Short replicationFactor,
-            @Nullable Settings settings,
-            Line line)
+            @Nullable FileSettings settings,
+            FileLine line)
             implements Item {
         @Override
         public String key() {
@@ -45,7 +45,7 @@ public sealed interface Item permits Item.Topic, Item.Acl, Item.Quota, Item.User
     }
 
     /** One operation of an entry of {@code acls}. */
-    record Acl(AclBinding binding, Line line) implements Item {
+    record Acl(AclBinding binding, FileLine line) implements Item {
         @Override
         public String key() {
             var entry = binding.entry();
@@ -67,7 +67,7 @@ public sealed interface Item permits Item.Topic, Item.Acl, Item.Quota, Item.User
     }
 
     /** One value of an entry of {@code quotas}. In the entity, the name null is the default. */
-    record Quota(ClientQuotaEntity entity, String name, double value, Line line) implements Item {
+    record Quota(ClientQuotaEntity entity, String name, double value, FileLine line) implements Item {
         @Override
         public String key() {
             return new TreeMap<>(entity.entries())
@@ -80,7 +80,7 @@ public sealed interface Item permits Item.Topic, Item.Acl, Item.Quota, Item.User
     }
 
     /** A SCRAM user, whose password is null if it is set elsewhere. */
-    record User(String name, @Nullable Password password, Line line) implements Item {
+    record User(String name, @Nullable Password password, FileLine line) implements Item {
         @Override
         public String key() {
             return "user " + name;
@@ -108,7 +108,7 @@ public sealed interface Item permits Item.Topic, Item.Acl, Item.Quota, Item.User
             @Nullable String result,
             @Nullable String loss,
             boolean waitsForReplicas,
-            Line line)
+            FileLine line)
             implements Item {
         @Override
         public String key() {

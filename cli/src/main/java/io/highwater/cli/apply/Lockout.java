@@ -36,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 final class Lockout {
     private final @Nullable String own;
     private final boolean allowsEveryone;
+    private final boolean mayAllowEveryone;
     private final boolean nodesUseScram;
     private final boolean nodesAreAnonymous;
 
@@ -53,7 +54,7 @@ final class Lockout {
     private final boolean prunes;
 
     /** A change that needs a flag, and the reason as a clause. */
-    record Risk(String principal, Line line, String reason) {}
+    record Risk(String principal, FileLine line, String reason) {}
 
     /** @param own the principal of this run; null if its settings do not show it */
     Lockout(Differences all, boolean prunes, @Nullable String own) {
@@ -62,16 +63,19 @@ final class Lockout {
         this.own = own;
         this.changes = all.access;
         this.prunes = prunes;
-        allowsEveryone = Boolean.parseBoolean(
-                settings.getOrDefault("allow.everyone.if.no.acl.found", "").strip());
+        allowsEveryone = brokers != null && brokers.allowEveryone();
+        mayAllowEveryone = brokers != null && brokers.mayAllowEveryone();
         nodesUseScram = Stream.of("sasl.mechanism.inter.broker.protocol", "sasl.mechanism.controller.protocol")
                 .anyMatch(name -> settings.getOrDefault(name, "").startsWith("SCRAM"));
         String listener = settings.getOrDefault(
                 "inter.broker.listener.name", settings.getOrDefault("security.inter.broker.protocol", ""));
-        nodesAreAnonymous = listener.equals("PLAINTEXT")
-                || List.of(settings.getOrDefault("listener.security.protocol.map", "")
-                                .split("\\s*,\\s*", -1))
-                        .contains(listener + ":PLAINTEXT");
+        nodesAreAnonymous = Stream.of(settings.getOrDefault("listener.security.protocol.map", "")
+                        .split(",", -1))
+                .map(String::strip)
+                .filter(entry -> entry.startsWith(listener + ":"))
+                .findFirst()
+                .orElse(":" + listener)
+                .endsWith(":PLAINTEXT");
         superUsers = brokers == null || brokers.hidden().contains("super.users") || !all.cluster.hasAuthorizer()
                 ? null
                 : Stream.of(settings.getOrDefault("super.users", "").split(";", -1))
@@ -115,13 +119,13 @@ final class Lockout {
                 .getOptions();
     }
 
-    /** The removed ACLs that are the last of their resources, if those are then open to everyone. */
+    /** The removed ACLs that are the last of their resources, if those may then be open to everyone. */
     List<Item.Acl> openings() {
         Set<ResourcePattern> guarded =
                 remaining.stream().map(AclBinding::pattern).collect(Collectors.toSet());
         Set<ResourcePattern> seen = new HashSet<>();
         return removedAcls().stream()
-                .filter(acl -> allowsEveryone
+                .filter(acl -> mayAllowEveryone
                         && seen.add(acl.binding().pattern())
                         && !isCovered(acl.binding().pattern(), guarded))
                 .toList();
@@ -173,7 +177,7 @@ final class Lockout {
                         || (superUsers == null ? !granted.contains(user.principal()) : isSuperUser(user.principal())));
     }
 
-    private void checkCluster(Line line, Consumer<Risk> add) {
+    private void checkCluster(FileLine line, Consumer<Risk> add) {
         Set<String> principals =
                 before.stream().map(acl -> acl.entry().principal()).collect(Collectors.toSet());
         Optional.ofNullable(own).ifPresent(principals::add);

@@ -17,12 +17,12 @@ public final class Mistakes {
     /** Aliases can repeat a mistake in very many places. */
     private static final int MAX_KEPT = 100_000;
 
-    private record Mistake(Line line, String cause) {}
+    private record Mistake(FileLine line, String cause) {}
 
     /** A set, because each alias repeats the mistakes of its anchor. */
     private final Set<Mistake> found = new LinkedHashSet<>();
 
-    public void add(Line line, String cause) {
+    public void add(FileLine line, String cause) {
         found.add(new Mistake(line, cause));
         if (found.size() == MAX_KEPT) {
             throw refusal();
@@ -37,7 +37,7 @@ public final class Mistakes {
     }
 
     /** For a mistake after which nothing more can be checked. */
-    public static StartRefusedException only(Line line, String cause) {
+    public static StartRefusedException only(FileLine line, String cause) {
         return new StartRefusedException(Phrases.printable(line + ": " + cause));
     }
 
@@ -53,7 +53,7 @@ public final class Mistakes {
     List<String> lines() {
         return found.stream()
                 .sorted(Comparator.comparing(
-                        Mistake::line, Comparator.comparing(Line::file).thenComparingInt(Line::number)))
+                        Mistake::line, Comparator.comparing(FileLine::file).thenComparingInt(FileLine::number)))
                 .limit(MAX_LISTED)
                 .map(each -> Phrases.printable(each.line + ": " + each.cause))
                 .toList();

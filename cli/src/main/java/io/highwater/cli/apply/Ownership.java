@@ -17,10 +17,10 @@ import org.jspecify.annotations.Nullable;
  * @param entities of the entries of {@code quotas}
  */
 public record Ownership(
-        @Nullable Line whole,
-        Map<String, Line> principals,
-        Map<String, Line> revoked,
-        Map<ClientQuotaEntity, Line> entities) {
+        @Nullable FileLine whole,
+        Map<String, FileLine> principals,
+        Map<String, FileLine> revoked,
+        Map<ClientQuotaEntity, FileLine> entities) {
     /** Of files that remove nothing. */
     public static final Ownership NONE = new Ownership(null, Map.of(), Map.of(), Map.of());
 
@@ -29,14 +29,14 @@ public record Ownership(
 
     /** A deny, and a rule for all users, can be what another team relies on. */
     @Nullable
-    Line of(AclBinding acl) {
+    FileLine of(AclBinding acl) {
         boolean isGrant = acl.entry().permissionType() == AclPermissionType.ALLOW
                 && !acl.entry().principal().equals(EVERYONE);
         return orWhole(isGrant ? principals.get(acl.entry().principal()) : null);
     }
 
     @Nullable
-    Line of(ClientQuotaEntity entity) {
+    FileLine of(ClientQuotaEntity entity) {
         String user = entity.entries().get(ClientQuotaEntity.USER);
         if (user != null) {
             return orWhole(principals.get(USER + user));
@@ -46,17 +46,17 @@ public record Ownership(
 
     /** Files that give a user rights need not manage its password. */
     @Nullable
-    Line ofPassword(String user) {
+    FileLine ofPassword(String user) {
         return principals.containsKey(USER + user) ? revoked.get(USER + user) : whole;
     }
 
     /** Of any claim to the ACLs and quotas of a principal. */
     @Nullable
-    Line first() {
+    FileLine first() {
         return orWhole(principals.values().stream().findFirst().orElse(null));
     }
 
-    private @Nullable Line orWhole(@Nullable Line own) {
+    private @Nullable FileLine orWhole(@Nullable FileLine own) {
         return own == null ? whole : own;
     }
 }

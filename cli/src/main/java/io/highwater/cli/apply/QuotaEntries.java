@@ -31,7 +31,7 @@ final class QuotaEntries {
     private static final Pattern NUMBER = Pattern.compile("[0-9]+(\\.[0-9]+)?([eE][-+]?[0-9]+)?");
 
     /** Also those whose entry has no value. */
-    final Map<ClientQuotaEntity, Line> entities = new LinkedHashMap<>();
+    final Map<ClientQuotaEntity, FileLine> entities = new LinkedHashMap<>();
 
     private final YamlNodes yaml;
     private final Mistakes mistakes;

@@ -36,7 +36,7 @@ final class SettingDifferences {
         this.cluster = cluster;
         this.mistakes = mistakes;
         Contents.Brokers brokers = cluster.brokers();
-        Line whole = file.owned().whole();
+        FileLine whole = file.owned().whole();
         if (brokers != null) {
             compareDefaults(file.defaults(), brokers, whole, prunes);
         } else {
@@ -53,7 +53,7 @@ final class SettingDifferences {
                                     .filter(each -> each.type() == ConfigResource.Type.GROUP)
                                     .map(ConfigResource::name))
                     .filter(name -> !file.groups().containsKey(name))
-                    .forEach(name -> compareGroup(name, new Settings(new TreeMap<>(), whole), surplus));
+                    .forEach(name -> compareGroup(name, new FileSettings(new TreeMap<>(), whole), surplus));
         }
     }
 
@@ -66,7 +66,8 @@ final class SettingDifferences {
     }
 
     /** A value that all brokers have from their own files is no difference. */
-    private void compareDefaults(Settings wanted, Contents.Brokers brokers, @Nullable Line whole, boolean prunes) {
+    private void compareDefaults(
+            FileSettings wanted, Contents.Brokers brokers, @Nullable FileLine whole, boolean prunes) {
         Map<String, String> before = SettingValues.defaults(brokers.inForce());
         inherited.putAll(before);
         wanted.byName().forEach((name, value) -> {
@@ -99,14 +100,14 @@ final class SettingDifferences {
 
     /** A topic can inherit this value, and have any other of its own. */
     private Change ofDefault(
-            String name, @Nullable String from, @Nullable String to, Map<String, String> before, Line line) {
+            String name, @Nullable String from, @Nullable String to, Map<String, String> before, FileLine line) {
         String key = Objects.requireNonNullElse(SettingValues.inheritedFrom(name), name);
         String loss =
                 cluster.hasTopics() ? new RecordLoss(before, to == null ? Map.of() : Map.of(key, to)).by(key) : null;
         return new Change(Contents.ALL_BROKERS, name, from, to, to, loss, false, line);
     }
 
-    private void compareGroup(String name, Settings wanted, List<Change> found) {
+    private void compareGroup(String name, FileSettings wanted, List<Change> found) {
         var resource = new ConfigResource(ConfigResource.Type.GROUP, name);
         if (cluster.denied().containsKey(resource)) {
             mistakes.add(wanted.line(), "this user needs DescribeConfigs on the group " + Phrases.cut(name));

@@ -100,7 +100,7 @@ final class Validation {
         }
         Topic rest = new Topic(
                 CLUSTER_METADATA_TOPIC_NAME, (int) Math.min(others, Integer.MAX_VALUE), null, null, one.line());
-        for (Refusal refusal : requests.createIn(List.of(List.of(one, rest)))) {
+        for (RefusedItems refusal : requests.createIn(List.of(List.of(one, rest)))) {
             if (refusal.items().contains(one)) {
                 mistakes.add(
                         one.line(),
@@ -124,7 +124,7 @@ final class Validation {
     private void checkFactors(List<Count> factors, boolean mayAlter) throws InterruptedException {
         String unavailable = balancer.whyUnavailable();
         if (mayAlter && unavailable == null) {
-            Map<Uuid, Line> lines = new HashMap<>();
+            Map<Uuid, FileLine> lines = new HashMap<>();
             factors.forEach(
                     factor -> lines.put(factor.now().id(), factor.topic().line()));
             balancer.refusals(byId(factors))
@@ -142,7 +142,7 @@ final class Validation {
         }
     }
 
-    private void note(Refusal refusal) {
+    private void note(RefusedItems refusal) {
         isOutdated |= refusal.error().is(Errors.TOPIC_ALREADY_EXISTS)
                 || (refusal.error().is(Errors.INVALID_PARTITIONS)
                         && refusal.error().messageWithFallback().matches("(?s).*(already|currently) has.*"));

@@ -23,14 +23,14 @@ final class YamlNodes {
     private static final long MAX_CHARS = 4L * ClusterFiles.MAX_BYTES;
 
     /** A value with the key that it has, or that its list has. */
-    record Field(String key, Line line, Node value) {
+    record Field(String key, FileLine line, Node value) {
         /** The same value under the name that a message gives it. */
         Field named(String name) {
             return new Field(name, line, value);
         }
 
         private Field inner(String name, Node at, Node inner) {
-            return new Field(name, at.line() == line.number() ? line : new Line(line.file(), at.line()), inner);
+            return new Field(name, at.line() == line.number() ? line : new FileLine(line.file(), at.line()), inner);
         }
     }
 

@@ -73,17 +73,18 @@ final class YamlTree {
                     .orElse("");
             int line = line(e.getProblemMark());
             throw Mistakes.only(
-                    new Line(file, line), "this is not YAML: " + e.getProblem() + context + noBreakSpace(text, line));
+                    new FileLine(file, line),
+                    "this is not YAML: " + e.getProblem() + context + noBreakSpace(text, line));
         } catch (ReaderException e) {
             long breaks = text.codePoints()
                     .limit(e.getPosition())
                     .filter(each -> each == '\n')
                     .count();
             throw Mistakes.only(
-                    new Line(file, (int) breaks + 1),
+                    new FileLine(file, (int) breaks + 1),
                     "YAML does not allow the character U+%04X".formatted(e.getCodePoint()));
         } catch (YamlEngineException | IllegalArgumentException e) {
-            throw Mistakes.only(new Line(file, 1), "this is not YAML: " + e.getMessage());
+            throw Mistakes.only(new FileLine(file, 1), "this is not YAML: " + e.getMessage());
         }
     }
 
@@ -95,12 +96,12 @@ final class YamlTree {
                 continue;
             } else if (first != null) {
                 throw Mistakes.only(
-                        new Line(file, node.line()), "a second document begins here; a file can have only one");
+                        new FileLine(file, node.line()), "a second document begins here; a file can have only one");
             }
             first = node;
         }
         if (first == null) {
-            throw Mistakes.only(new Line(file, 1), "the file is empty; it needs topics, acls or quotas");
+            throw Mistakes.only(new FileLine(file, 1), "the file is empty; it needs topics, acls or quotas");
         }
         return first;
     }
@@ -109,7 +110,7 @@ final class YamlTree {
         int line = line(event.getStartMark());
         if (++values > MAX_VALUES || depth > MAX_DEPTH) {
             throw Mistakes.only(
-                    new Line(file, line),
+                    new FileLine(file, line),
                     depth > MAX_DEPTH
                             ? "the file is nested too deeply"
                             : "the file has more than " + MAX_VALUES + " values");
@@ -117,7 +118,8 @@ final class YamlTree {
         if (event instanceof AliasEvent alias) {
             Node anchored = anchors.get(alias.getAlias().getValue());
             if (anchored == null) {
-                throw Mistakes.only(new Line(file, line), "this is not YAML: no anchor before it has the name after *");
+                throw Mistakes.only(
+                        new FileLine(file, line), "this is not YAML: no anchor before it has the name after *");
             }
             return anchored;
         }

@@ -1,6 +1,6 @@
 package io.highwater.cli.image;
 
-import io.highwater.cli.apply.Line;
+import io.highwater.cli.apply.FileLine;
 import io.highwater.cli.apply.Mistakes;
 import io.highwater.text.Phrases;
 import java.util.ArrayList;
@@ -31,7 +31,7 @@ final class TopicsVariable {
             String[] parts = entry.split(":", -1);
             if (parts.length < 3 || parts.length > 4) {
                 mistakes.add(
-                        new Line(NAME, number),
+                        new FileLine(NAME, number),
                         Phrases.quoted(entry) + " is not NAME:PARTITIONS:REPLICAS[:CLEANUP_POLICY]");
             } else {
                 lines.add(seen.add(entry) ? asYaml(parts) : ""); // that image takes an entry twice

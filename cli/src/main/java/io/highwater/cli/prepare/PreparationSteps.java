@@ -13,7 +13,7 @@ import io.highwater.cli.apply.DifferencesText;
 import io.highwater.cli.apply.Item;
 import io.highwater.cli.apply.Mistakes;
 import io.highwater.cli.apply.PreparedItems;
-import io.highwater.cli.apply.Refusal;
+import io.highwater.cli.apply.RefusedItems;
 import io.highwater.controlplane.BrokerView;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.ControlPlane;
@@ -246,9 +246,9 @@ final class PreparationSteps {
         return answer.join();
     }
 
-    private static Map<Item, String> causesOf(List<Refusal> refusals) {
+    private static Map<Item, String> causesOf(List<RefusedItems> refusals) {
         Map<Item, String> causes = new LinkedHashMap<>();
-        for (Refusal refusal : refusals) {
+        for (RefusedItems refusal : refusals) {
             if (!refusal.error().is(Errors.TOPIC_ALREADY_EXISTS)) { // another node was faster
                 refusal.items()
                         .forEach(item -> causes.put(

@@ -4,10 +4,10 @@ import io.highwater.broker.boot.Node;
 import io.highwater.broker.config.BrokerConfig;
 import io.highwater.broker.config.SettingTable;
 import io.highwater.cli.apply.ClusterFile;
+import io.highwater.cli.apply.FileSettings;
 import io.highwater.cli.apply.Item;
 import io.highwater.cli.apply.Mistakes;
 import io.highwater.cli.apply.SettingValues;
-import io.highwater.cli.apply.Settings;
 import io.highwater.controlplane.Hosts;
 import io.highwater.controlplane.format.NodeFormat;
 import java.util.List;
@@ -86,7 +86,7 @@ final class StartMistakes {
                         .stream().map(Hosts::withoutPort).allMatch(Hosts::isLocalhost);
     }
 
-    private static void check(SettingTable table, Settings settings, Mistakes mistakes) {
+    private static void check(SettingTable table, FileSettings settings, Mistakes mistakes) {
         settings.byName()
                 .forEach((name, value) -> Optional.ofNullable(SettingValues.mistakeIn(table, name, value.text()))
                         .ifPresent(mistake -> mistakes.add(value.line(), mistake)));

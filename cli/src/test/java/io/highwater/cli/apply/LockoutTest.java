@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -98,6 +99,29 @@ class LockoutTest {
         assertThat(lockout("acls: [{principal: 'User:svc'}]", brokers(), before, Set.of())
                         .openings())
                 .hasSize(openings);
+    }
+
+    @Test
+    void aHiddenSettingMayOpenAResource() {
+        var kafka = new Contents.Brokers(Map.of(), Set.of("allow.everyone.if.no.acl.found"), Map.of(), List.of());
+        String before = "acls: [{principal: 'User:svc', topic: pay, allow: write}]";
+
+        assertThat(lockout("acls: [{principal: 'User:svc'}]", kafka, before, Set.of())
+                        .openings())
+                .hasSize(1);
+    }
+
+    @Test
+    void aListenerThatIsOnlyNamedPlaintextHasLogins() {
+        var brokers = brokers(
+                "super.users",
+                "User:me",
+                "inter.broker.listener.name",
+                "PLAINTEXT",
+                "listener.security.protocol.map",
+                "PLAINTEXT:SASL_SSL");
+
+        assertThat(risks(acls("other describe"), brokers, null, Set.of())).isEmpty();
     }
 
     @ParameterizedTest

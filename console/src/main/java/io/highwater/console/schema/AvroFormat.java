@@ -64,7 +64,7 @@ final class AvroFormat implements PayloadFormat {
     }
 
     @Override
-    public void write(Frame frame, JsonOutput out) throws IOException {
+    public void write(SchemaFrame frame, JsonOutput out) throws IOException {
         ByteBuffer payload = frame.payload();
         if (hasLength(frame)) {
             write(root, payload.order(ByteOrder.LITTLE_ENDIAN), false, out);
@@ -76,14 +76,14 @@ final class AvroFormat implements PayloadFormat {
     }
 
     @Override
-    public Encoded encode(JsonNode value, @Nullable Frame stored) throws IOException {
+    public Encoded encode(JsonNode value, @Nullable SchemaFrame stored) throws IOException {
         return new Encoded(
                 stored == null ? new byte[0] : null,
                 hasLength(stored) ? AvroEncoding.of(root, value) : AvroEncoding.bytesOf(root, value));
     }
 
     @Override
-    public void checkEditable(JsonNode original, Frame stored) throws IOException {
+    public void checkEditable(JsonNode original, SchemaFrame stored) throws IOException {
         if (hasLength(stored) && AvroEncoding.takesOtherBranch(root, original, stored.payload())) {
             throw new IOException("it has a union whose branches look the same in JSON, and would get another branch."
                     + " To accept that, remove the stored bytes from the line, and keep its field \"decoded\"");
@@ -91,7 +91,7 @@ final class AvroFormat implements PayloadFormat {
     }
 
     /** Confluent's serializers write none if the whole schema is bytes, also with a logical type. */
-    private boolean hasLength(@Nullable Frame frame) {
+    private boolean hasLength(@Nullable SchemaFrame frame) {
         return root.getType() != Schema.Type.BYTES || (frame != null && frame.isOfApicurio());
     }
 

@@ -21,14 +21,14 @@ final class JsonFormat implements PayloadFormat {
     }
 
     @Override
-    public Encoded encode(JsonNode value, @Nullable Frame stored) throws IOException {
+    public Encoded encode(JsonNode value, @Nullable SchemaFrame stored) throws IOException {
         byte[] payload = JsonInput.wellFormed(value.toString()).getBytes(StandardCharsets.UTF_8);
         Objects.requireNonNull(validation).check(payload);
         return new Encoded(stored == null ? new byte[0] : null, payload);
     }
 
     @Override
-    public void write(Frame frame, JsonOutput out) throws IOException {
+    public void write(SchemaFrame frame, JsonOutput out) throws IOException {
         ByteBuffer payload = frame.payload();
         byte[] bytes = Utils.toArray(payload);
         payload.position(payload.limit());

@@ -70,7 +70,7 @@ final class JsonOutput {
     }
 
     /** Only once. */
-    byte[] write(PayloadFormat format, Frame frame) throws UndecodableException {
+    byte[] write(PayloadFormat format, SchemaFrame frame) throws UndecodableException {
         try (json) {
             format.write(frame, this);
             if (frame.payload().hasRemaining()) {

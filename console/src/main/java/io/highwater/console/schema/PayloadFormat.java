@@ -18,20 +18,20 @@ interface PayloadFormat {
     record Encoded(byte @Nullable [] head, byte[] payload) {}
 
     /** Writes one value, and leaves the payload's position behind it. */
-    void write(Frame frame, JsonOutput out) throws IOException;
+    void write(SchemaFrame frame, JsonOutput out) throws IOException;
 
     /**
      * The reverse. It fails with a {@link Misfit} if the value does not fit.
      *
      * @param stored the frame of the value that this one replaces, if that has the same schema
      */
-    Encoded encode(JsonNode value, @Nullable Frame stored) throws IOException;
+    Encoded encode(JsonNode value, @Nullable SchemaFrame stored) throws IOException;
 
     /** Fails unless the JSON of a stored value says all that it is, so that an edit changes nothing else. */
-    default void checkEditable(JsonNode original, Frame stored) throws IOException {}
+    default void checkEditable(JsonNode original, SchemaFrame stored) throws IOException {}
 
     /** The head of a value as the serializer of that frame would write it, in place of Confluent's. */
-    default byte[] headLike(Frame other, JsonNode value, byte[] usual) throws IOException {
+    default byte[] headLike(SchemaFrame other, JsonNode value, byte[] usual) throws IOException {
         return usual;
     }
 }

@@ -52,7 +52,7 @@ final class ProtoHeads {
     }
 
     /** Leaves the frame's head behind what it has read. */
-    Descriptor read(Frame frame, JsonOutput out) throws IOException {
+    Descriptor read(SchemaFrame frame, JsonOutput out) throws IOException {
         ByteBuffer head = frame.head();
         Descriptor named = nameIn(head == null ? frame.payload() : head, null);
         if (named != null) {
@@ -101,14 +101,14 @@ final class ProtoHeads {
     }
 
     /** With the indexes, the name, or both, as that frame has them. */
-    byte[] like(Frame other, Descriptor type, byte[] indexes) {
+    byte[] like(SchemaFrame other, Descriptor type, byte[] indexes) {
         ByteBuffer head = other.head();
         boolean hasIndexes = head != null && nameIn(head, null) == null;
         if (head != null && hasIndexes) {
             for (int left = ByteUtils.readVarint(head); left > 0; left--) {
                 ByteUtils.readVarint(head);
             }
-            if (other.form() == Frame.Form.HEADER || nameIn(head, null) == null) {
+            if (other.form() == SchemaFrame.Form.HEADER || nameIn(head, null) == null) {
                 return indexes;
             }
         }

@@ -29,7 +29,7 @@ final class ProtobufFormat implements PayloadFormat {
     }
 
     @Override
-    public void write(Frame frame, JsonOutput out) throws IOException {
+    public void write(SchemaFrame frame, JsonOutput out) throws IOException {
         Descriptor type = heads.read(frame, out);
         ByteBuffer payload = frame.payload();
         byte[] bytes = Utils.toArray(payload);
@@ -38,18 +38,18 @@ final class ProtobufFormat implements PayloadFormat {
     }
 
     @Override
-    public Encoded encode(JsonNode value, @Nullable Frame stored) throws IOException {
+    public Encoded encode(JsonNode value, @Nullable SchemaFrame stored) throws IOException {
         Descriptor type = heads.of(value);
         byte[] payload = new ProtoEncoding(files).root(type, value).toByteArray();
         return new Encoded(stored != null && isFor(type, stored) ? null : heads.indexesOf(type), payload);
     }
 
     @Override
-    public byte[] headLike(Frame other, JsonNode value, byte[] usual) throws IOException {
+    public byte[] headLike(SchemaFrame other, JsonNode value, byte[] usual) throws IOException {
         return heads.like(other, heads.of(value), usual);
     }
 
-    private boolean isFor(Descriptor type, Frame stored) {
+    private boolean isFor(Descriptor type, SchemaFrame stored) {
         try {
             return heads.read(stored, new JsonOutput(0, Integer.MAX_VALUE)).equals(type);
         } catch (IOException | BufferUnderflowException | IllegalArgumentException e) {

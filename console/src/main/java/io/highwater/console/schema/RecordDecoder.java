@@ -66,9 +66,9 @@ public final class RecordDecoder {
      */
     public @Nullable Decoded decode(
             boolean isKey, @Nullable ByteBuffer part, @Nullable ByteBuffer other, Headers headers) {
-        Frame frame;
+        SchemaFrame frame;
         try {
-            frame = part == null ? null : Frame.of(isKey, part, headers);
+            frame = part == null ? null : SchemaFrame.of(isKey, part, headers);
         } catch (UndecodableException e) {
             return Decoded.failed(e.getMessage());
         }
@@ -81,14 +81,14 @@ public final class RecordDecoder {
         }
         // A long from 16,777,216 on begins like an id, and its last three bytes may even fit the schema.
         boolean isUnlikely = frame.id().number() >= MAX_LIKELY_ID;
-        boolean isLong = frame.form() == Frame.Form.LONG_PREFIX;
+        boolean isLong = frame.form() == SchemaFrame.Form.LONG_PREFIX;
         boolean mayBePlain = (isLong
-                        || (frame.form() == Frame.Form.PREFIX
+                        || (frame.form() == SchemaFrame.Form.PREFIX
                                 && (part.remaining() == Long.BYTES || (isKey && isUnlikely))))
                 && !hasSubject(isKey);
         if (mayBePlain
                 && !isLong
-                && (isUnlikely || (other != null && frame.id().equals(Frame.number(other.slice()))))) {
+                && (isUnlikely || (other != null && frame.id().equals(SchemaFrame.number(other.slice()))))) {
             return null;
         } else if (mayBePlain && (isLong || hasSubject(!isKey))) {
             UndecodableException ofOwn = find(isKey ? keySubject : valueSubject).failure();
@@ -104,12 +104,12 @@ public final class RecordDecoder {
     /** Whether a registry is likely to decode this value, which is not a long. */
     public static boolean seemsToHaveSchema(@Nullable ByteBuffer value, Headers headers) {
         try {
-            Frame frame = value == null ? null : Frame.of(false, value, headers);
+            SchemaFrame frame = value == null ? null : SchemaFrame.of(false, value, headers);
             return value != null
                     && frame != null
                     && frame.id().number() < MAX_LIKELY_ID
-                    && frame.form() != Frame.Form.LONG_PREFIX
-                    && (frame.form() != Frame.Form.PREFIX || value.remaining() != Long.BYTES);
+                    && frame.form() != SchemaFrame.Form.LONG_PREFIX
+                    && (frame.form() != SchemaFrame.Form.PREFIX || value.remaining() != Long.BYTES);
         } catch (UndecodableException e) {
             return false;
         }
@@ -140,7 +140,7 @@ public final class RecordDecoder {
         return workBytes;
     }
 
-    private Decoded decoded(boolean isKey, Frame frame) throws UndecodableException {
+    private Decoded decoded(boolean isKey, SchemaFrame frame) throws UndecodableException {
         SchemaRegistry.Found found = find(new Lookup((isKey ? keySubject : valueSubject).subject(), frame.id()));
         ByteBuffer payload = frame.payload();
         if (found.failure() != null) {

@@ -86,7 +86,7 @@ public final class RecordEncoder {
         SchemaLoader.Loaded loaded = find(lookup)
                 .orElseThrow(() -> new IOException("the schema registry has no "
                         + (lookup.id() == null ? "subject " + Phrases.cut(lookup.subject()) : lookup.id())));
-        Frame own = stored == null ? null : frameWith(loaded, isKey, stored);
+        SchemaFrame own = stored == null ? null : frameWith(loaded, isKey, stored);
         try {
             if (stored != null && json != null) {
                 JsonNode original = JsonInput.read(new String(json, StandardCharsets.UTF_8));
@@ -108,9 +108,9 @@ public final class RecordEncoder {
     /** @param model whose readers must read this one too; null for Confluent's frame */
     private Part framed(boolean isKey, JsonNode value, SchemaLoader.Loaded loaded, @Nullable Stored model)
             throws IOException {
-        Frame same = model == null ? null : frameWith(loaded, isKey, model);
+        SchemaFrame same = model == null ? null : frameWith(loaded, isKey, model);
         PayloadFormat.Encoded encoded = loaded.format().encode(value, same);
-        List<String> names = Frame.Names.of(isKey).all();
+        List<String> names = SchemaFrame.Names.of(isKey).all();
         byte[] head = encoded.head();
         if (head == null) {
             int length = Objects.requireNonNull(same).payload().position();
@@ -127,7 +127,7 @@ public final class RecordEncoder {
                     names,
                     headers);
         }
-        Frame other = model == null ? null : frameOf(isKey, model);
+        SchemaFrame other = model == null ? null : frameOf(isKey, model);
         if (loaded.id().guid() != null) {
             throw new IOException("a GUID fits only the header that it is from; name the schema by its id");
         } else if (other != null && other.id().kind() != SchemaId.Kind.USUAL) {
@@ -166,9 +166,9 @@ public final class RecordEncoder {
                 : decoder.decode(isKey, ByteBuffer.wrap(part.bytes), null, part.headers);
     }
 
-    private static @Nullable Frame frameOf(boolean isKey, Stored part) {
+    private static @Nullable SchemaFrame frameOf(boolean isKey, Stored part) {
         try {
-            return Frame.of(isKey, ByteBuffer.wrap(part.bytes), part.headers);
+            return SchemaFrame.of(isKey, ByteBuffer.wrap(part.bytes), part.headers);
         } catch (UndecodableException e) {
             return null; // a poison record
         }
@@ -187,8 +187,8 @@ public final class RecordEncoder {
     }
 
     /** Null unless the stored part has this schema. */
-    private @Nullable Frame frameWith(SchemaLoader.Loaded schema, boolean isKey, Stored stored) {
-        Frame frame = frameOf(isKey, stored);
+    private @Nullable SchemaFrame frameWith(SchemaLoader.Loaded schema, boolean isKey, Stored stored) {
+        SchemaFrame frame = frameOf(isKey, stored);
         try {
             return frame != null
                             && (frame.id().equals(schema.id())

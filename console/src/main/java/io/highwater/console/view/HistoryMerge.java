@@ -188,8 +188,8 @@ final class HistoryMerge {
                                 && query.group() != null
                                 && points.stream()
                                         .anyMatch(point -> point.values().isEmpty()),
-                        "This group may be left out: a coordinator measures only its first " + History.MAX_GROUPS
-                                + " groups by name, with " + CoordinatedGroups.MOST_OFFSETS + " offsets, in "
+                        "This group may be left out: a coordinator measures at most " + History.MAX_GROUPS
+                                + " groups at a time, with " + CoordinatedGroups.MOST_OFFSETS + " offsets, in "
                                 + InspectionRequest.MOST_POSITIONS + " partitions of each leader.")
                 .when(
                         brokers.values().stream()

@@ -7,6 +7,7 @@ import io.highwater.broker.inspection.LogRange;
 import io.highwater.broker.inspection.PartitionName;
 import io.highwater.broker.observe.status.CoordinatedGroups;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -28,7 +29,7 @@ record LagTotals(Map<String, Long> byGroup, boolean isCut) {
 
     /** @param groups in the coordinator's order, in which it cuts their offsets off */
     static LagTotals of(List<CoordinatedGroup> groups, Map<PartitionName, LogRange> ranges, boolean hasMore) {
-        Map<String, Long> lags = new HashMap<>();
+        Map<String, Long> lags = new LinkedHashMap<>();
         int offsets = 0;
         for (CoordinatedGroup group : groups) {
             offsets += group.committed().size();

@@ -182,7 +182,7 @@ class HistoryMergeTest {
                 2,
                 new ReceivedHistory(new BrokerHistory(0, List.of(), List.of(), List.of(), List.of(), true, true), 0));
 
-        assertThat(merge(GROUP).coverage().gaps().toString()).contains("first 500 groups", "last 500 events");
+        assertThat(merge(GROUP).coverage().gaps().toString()).contains("at most 500 groups", "last 500 events");
         assertThat(merge(new HistoryQuery("id", null)).coverage().gaps().toString())
                 .contains("500 busiest topics");
     }

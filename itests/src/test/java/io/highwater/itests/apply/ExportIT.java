@@ -1,6 +1,7 @@
 package io.highwater.itests.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.highwater.cli.CommandRun;
 import io.highwater.itests.rig.Clients;
@@ -16,7 +17,9 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
@@ -233,6 +236,36 @@ class ExportIT {
             assertThat(CommandRun.of("apply", file.toString(), "--bootstrap-server", rebuilt.bootstrapServers())
                             .err())
                     .contains(":1: this is for the cluster other");
+        }
+    }
+
+    @Test
+    void ofBrokersThatDifferTheFileHasTheDefaultThatKeepsMost() throws Exception {
+        try (var mixed = HighwaterTestCluster.builder().brokers(2).start();
+                Admin its = Clients.admin(mixed)) {
+            for (int keeper : List.of(1, 2)) {
+                for (int id : List.of(1, 2)) {
+                    var broker = new ConfigResource(ConfigResource.Type.BROKER, "" + id);
+                    var entry = new ConfigEntry("log.retention.ms", id == keeper ? "-1" : "3600000");
+                    its.incrementalAlterConfigs(
+                                    Map.of(broker, List.of(new AlterConfigOp(entry, AlterConfigOp.OpType.SET))))
+                            .all()
+                            .get();
+                    await().until(
+                                    () -> its.describeConfigs(List.of(broker))
+                                            .all()
+                                            .get()
+                                            .get(broker)
+                                            .get(entry.name())
+                                            .value(),
+                                    entry.value()::equals);
+                }
+
+                CommandRun run = CommandRun.of("export", "--bootstrap-server", mixed.bootstrapServers());
+
+                assertThat(run.out()).contains("log.retention.ms: -1");
+                assertThat(run.err()).contains("the brokers differ in log.retention.ms");
+            }
         }
     }
 

@@ -15,7 +15,7 @@ import org.apache.kafka.common.requests.ApiError;
  *
  * @param operation that the change needs
  */
-public record Refusal(List<? extends Item> items, String operation, ApiError error) {
+public record RefusedItems(List<? extends Item> items, String operation, ApiError error) {
     boolean lacksRight() {
         return error.error().exception() instanceof AuthorizationException;
     }
@@ -30,7 +30,7 @@ public record Refusal(List<? extends Item> items, String operation, ApiError err
                     first.line(), "this user needs " + operation + " on the " + (isNamed ? first.label() : "cluster"));
             return;
         }
-        Map<Line, String> explained = error.is(Errors.INVALID_CONFIG) ? wrongSettings() : Map.of();
+        Map<FileLine, String> explained = error.is(Errors.INVALID_CONFIG) ? wrongSettings() : Map.of();
         explained.forEach(mistakes::add);
         if (explained.isEmpty()) {
             mistakes.add(
@@ -41,8 +41,8 @@ public record Refusal(List<? extends Item> items, String operation, ApiError err
     }
 
     /** A cluster names only the first. */
-    private Map<Line, String> wrongSettings() {
-        Map<Line, String> found = new HashMap<>();
+    private Map<FileLine, String> wrongSettings() {
+        Map<FileLine, String> found = new HashMap<>();
         for (Item item : items) {
             if (item instanceof Item.Topic topic && topic.settings() != null) {
                 topic.settings()
@@ -62,7 +62,8 @@ public record Refusal(List<? extends Item> items, String operation, ApiError err
         return found;
     }
 
-    private static void check(SettingTable table, String name, String text, Line line, Map<Line, String> found) {
+    private static void check(
+            SettingTable table, String name, String text, FileLine line, Map<FileLine, String> found) {
         Optional.ofNullable(SettingValues.mistakeIn(table, name, text))
                 .ifPresent(mistake -> found.merge(line, mistake, (one, other) -> one + "; " + other));
     }

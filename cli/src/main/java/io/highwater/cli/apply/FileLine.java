@@ -1,9 +1,9 @@
 package io.highwater.cli.apply;
 
 /** Where a file says something. Lines count from 1. */
-public record Line(String file, int number) {
+public record FileLine(String file, int number) {
     /** For a message about another line: only the number, if both are in one file. */
-    String from(Line other) {
+    String from(FileLine other) {
         return file.equals(other.file) ? "line " + number : toString();
     }
 

@@ -4,9 +4,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** The settings that a file gives a topic, a group or all brokers, with the line of each. */
-public record Settings(SortedMap<String, Value> byName, Line line) {
+public record FileSettings(SortedMap<String, Value> byName, FileLine line) {
     /** The text of a setting. */
-    public record Value(String text, Line line) {}
+    public record Value(String text, FileLine line) {}
 
     SortedMap<String, String> values() {
         SortedMap<String, String> values = new TreeMap<>();
@@ -15,7 +15,7 @@ public record Settings(SortedMap<String, Value> byName, Line line) {
     }
 
     /** That of all settings if it has none of this name. */
-    Line lineOf(String name) {
+    FileLine lineOf(String name) {
         Value value = byName.get(name);
         return value == null ? line : value.line;
     }

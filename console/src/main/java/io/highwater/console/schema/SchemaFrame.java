@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param head what follows the id: the payload itself, or the rest of Confluent's header. Null with Apicurio's header
  * @param message the class that Apicurio's header names for Protobuf; otherwise null
  */
-record Frame(
+record SchemaFrame(
         SchemaId id,
         Form form,
         @Nullable ByteBuffer head,
@@ -63,7 +63,7 @@ record Frame(
     }
 
     /** Null unless the part has an id. It moves no position of the caller's buffers. */
-    static @Nullable Frame of(boolean isKey, ByteBuffer part, RecordDecoder.Headers headers)
+    static @Nullable SchemaFrame of(boolean isKey, ByteBuffer part, RecordDecoder.Headers headers)
             throws UndecodableException {
         ByteBuffer payload = part.slice();
         Names names = Names.of(isKey);
@@ -77,21 +77,21 @@ record Frame(
             if (id == null) {
                 throw new UndecodableException(names.confluent + " has no schema id");
             }
-            return new Frame(id, Form.HEADER, head, payload, null);
+            return new SchemaFrame(id, Form.HEADER, head, payload, null);
         }
-        Frame ofApicurio = ofApicurio(names, payload, headers);
+        SchemaFrame ofApicurio = ofApicurio(names, payload, headers);
         if (ofApicurio != null) {
             return ofApicurio;
         }
         SchemaId id = number(payload);
         if (id != null) {
-            return new Frame(id, Form.PREFIX, payload, payload, null);
+            return new SchemaFrame(id, Form.PREFIX, payload, payload, null);
         }
         return payload.remaining() >= WITH_LONG
                         && payload.get(0) == 0
                         && payload.getInt(1) == 0
                         && payload.getInt(WITH_NUMBER) > 0
-                ? new Frame(
+                ? new SchemaFrame(
                         new SchemaId(SchemaId.Kind.EITHER, payload.position(1).getLong(), null),
                         Form.LONG_PREFIX,
                         payload,
@@ -108,7 +108,7 @@ record Frame(
                 : null;
     }
 
-    private static @Nullable Frame ofApicurio(Names names, ByteBuffer payload, RecordDecoder.Headers headers)
+    private static @Nullable SchemaFrame ofApicurio(Names names, ByteBuffer payload, RecordDecoder.Headers headers)
             throws UndecodableException {
         ByteBuffer content = headers.last(names.contentId);
         ByteBuffer id = content == null ? headers.last(names.globalId) : content;
@@ -121,7 +121,7 @@ record Frame(
         } else if ("JSON".equals(text(headers.last(names.encoding)))) {
             throw new UndecodableException("it is in Avro's JSON encoding, and can be read as it is");
         }
-        return new Frame(
+        return new SchemaFrame(
                 new SchemaId(
                         content == null ? SchemaId.Kind.GLOBAL : SchemaId.Kind.USUAL, id.getLong(id.position()), null),
                 Form.APICURIO_HEADER,
