@@ -3,7 +3,8 @@
 import { Bars } from './bars.js';
 import { h, mark, say } from './dom.js';
 import { Scale } from './scale.js';
-import { age, brokers, count, holder, list, number, shortly, UNKNOWN } from './words.js';
+import { holder } from './transactions.js';
+import { age, brokers, count, list, number, shortly, UNKNOWN } from './words.js';
 
 /** Heights as live.css has them. */
 const CARD = { rowPx: 26, thickPx: 12, ruler: true };

@@ -88,5 +88,15 @@ export function rows(element, caption, heads, values, otherwise) {
     element.replaceChildren(h('table', {}, h('caption', { class: 'unseen' }, caption),
       h('thead', {}, h('tr', {}, heads.map((head) => h('th', { scope: 'col' }, head)))), body));
   }
-  values.forEach((cells, row) => cells.forEach((cell, column) => say(body.children[row].children[column], `${cell}`)));
+  values.forEach((cells, row) => cells.forEach((cell, column) => fill(body.children[row].children[column], cell)));
+}
+
+/** With a text, or with a list of texts and of links as [text, address]. */
+function fill(element, cell) {
+  if (!Array.isArray(cell)) {
+    say(element, `${cell}`);
+  } else if (element.spoken !== `${cell}`) {
+    element.spoken = `${cell}`;
+    element.replaceChildren(...cell.flatMap((each) => [', ', Array.isArray(each) ? h('a', { href: each[1] }, each[0]) : each]).slice(1));
+  }
 }

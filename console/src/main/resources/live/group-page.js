@@ -12,12 +12,13 @@ import { count, number } from './words.js';
 /** Of members, and of one member's partitions; the API has the rest. */
 const MOST_LISTED = 100;
 
-/** @type {import('./table.js').Column<import('./group-list.js').Position>[]} */
+/** @type {import('./table.js').Column<import('./group-list.js').Position & {isShared: boolean}>[]} */
 const COLUMNS = [
   { id: 'name', title: 'Partition', text: (each) => `${each.topic}-${each.partition}`, link: (each) => topicAddress(each.topic) },
   { id: 'offset', title: 'Next offset', hint: 'The committed offset, or a share group\'s start offset. It leads to the records from there on',
     text: (each) => number(each.committed), rank: (each) => each.committed,
-    link: (each) => (each.committed < 0 ? null : recordsAddress(each.topic, { from: 'offset', at: `${each.committed}`, partitions: `${each.partition}` })) },
+    link: (each) => (each.committed < 0 ? null : recordsAddress(each.topic, { from: 'offset', at: `${each.committed}`, partitions: `${each.partition}`,
+      shared: each.isShared ? 'true' : '' })) },
   { id: 'end', title: 'High watermark', isMinor: true, text: (each) => number(each.highWatermark), rank: (each) => each.highWatermark },
   { id: 'lag', title: 'Lag', text: (each) => number(each.lag), rank: (each) => each.lag ?? -1 },
 ];
@@ -63,7 +64,7 @@ export class GroupPage {
     say(byId('group-line'), [`${group.type.toLowerCase()} group`, group.state, ...(group.members < 0 ? [] : [count(group.members, 'member')]),
       `lag ${lagOf(group)}`, ...(group.uncommitted > 0 ? [`no commit in ${count(group.uncommitted, 'partition')}`] : []),
       `coordinated by broker ${group.coordinator}`].join(' · '));
-    this.#table.show(group.partitions, 'No offsets are known.');
+    this.#table.show(group.partitions.map((each) => ({ ...each, isShared: group.type.toLowerCase() === 'share' })), 'No offsets are known.');
     rows(byId('group-members'), 'Members', ['Member', 'Host', 'Partitions'],
       group.assigned.slice(0, MOST_LISTED).map((each) => [each.member.clientId, each.member.host, assignment(each.partitions)]),
       'No members are listed.');

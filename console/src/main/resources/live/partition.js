@@ -5,7 +5,8 @@ import { ask } from './api.js';
 import { showCoverage } from './coverage.js';
 import { byId, h, rows, say } from './dom.js';
 import { Poll } from './poll.js';
-import { age, bytes, count, holder, kind, list, number, time } from './words.js';
+import { holder } from './transactions.js';
+import { age, bytes, count, kind, list, number, time } from './words.js';
 
 const HISTORY_MS = 3000;
 const MOST_EVENTS = 30;

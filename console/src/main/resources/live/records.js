@@ -60,6 +60,7 @@ export class RecordsPage {
     if (!query.since) {
       this.#writeTime('time', query.from === 'time' ? Number(query.at) : Math.floor((Date.now() - DEFAULT_SINCE_MS) / 1000) * 1000);
     }
+    byId('records-shared').hidden = !parameters.has('shared');
     say(byId('records-zone'), `Time (${this.#zone.name})`);
     if (!this.#file?.isRunning) {
       say(byId('search-saved'), '');
@@ -174,6 +175,8 @@ export class RecordsPage {
       const known = this.#rows.get(place);
       if (known === undefined) {
         const row = new RecordRow(search, record, this.#zone);
+        row.element.open = place === currentAddress().parameters.get('open');
+        row.element.addEventListener('toggle', () => keepOpen(place, row.element.open));
         this.#rows.set(place, row);
         this.#list.insertBefore(row.element, search.follows ? this.#list.firstChild : null);
       } else if (known.record !== record) {
@@ -181,6 +184,18 @@ export class RecordsPage {
       }
     }
     byId('records-frame').hidden = this.#rows.size === 0;
+  }
+}
+
+/**
+ * The address has the record that was opened last.
+ * @param {string} place
+ * @param {boolean} isOpen
+ */
+function keepOpen(place, isOpen) {
+  const { page, parameters } = currentAddress();
+  if (page === 'records' && (isOpen || parameters.get('open') === place)) {
+    keepInAddress('open', isOpen ? place : '');
   }
 }
 

@@ -72,11 +72,6 @@ export function brokers(ids) {
   return `broker${ids.length === 1 ? '' : 's'} ${list(ids)}`;
 }
 
-/** Whose transaction holds back the last stable offset of a partition: "producer 7, idle for 20 min". */
-export function holder(transaction) {
-  return `${transaction.producerId < 0 ? 'a producer' : `producer ${transaction.producerId}`}, idle for ${age(transaction.idleMs)}`;
-}
-
 /** 14:03:59 by the reader's clock. */
 export function time(wallMs) {
   return TIMES.format(wallMs);

@@ -43,6 +43,7 @@ final class FollowerProgress {
     private long leaderEndAtPreviousFetch = UNKNOWN;
     private long previousFetchAtMs = LONG_AGO;
     private long caughtUpAtMs = LONG_AGO;
+    private long expiredAtMs = LONG_AGO;
     private long advancedAtMs = LONG_AGO;
     private long copiesSinceMs = LONG_AGO;
     private @Nullable LagMarks lagMarks;
@@ -101,8 +102,9 @@ final class FollowerProgress {
         lagMarks = inMaximalSet ? null : LagMarks.next(lagMarks, leaderEnd - fetchOffset, nowMs);
     }
 
-    void skipTime(long skippedMs) {
-        caughtUpAtMs = Math.max(LONG_AGO, caughtUpAtMs - skippedMs);
+    /** Until it catches up again, it counts as having lagged beyond any limit. */
+    void expire() {
+        expiredAtMs = caughtUpAtMs;
     }
 
     void onRemoved() {
@@ -168,7 +170,7 @@ final class FollowerProgress {
      * {@code ReplicaState.isCaughtUp}.
      */
     boolean isCaughtUp(long leaderEnd, long nowMs, long maxLagMs) {
-        return logEndOffset == leaderEnd || nowMs - caughtUpAtMs <= maxLagMs;
+        return logEndOffset == leaderEnd || (nowMs - caughtUpAtMs <= maxLagMs && caughtUpAtMs != expiredAtMs);
     }
 
     /**

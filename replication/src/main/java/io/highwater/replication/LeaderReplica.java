@@ -159,9 +159,7 @@ public final class LeaderReplica {
 
     /** For step mode: the in-sync followers that have lagged for so long count as having lagged beyond the limit. */
     public void skipLagLimit(long laggedMs, long nowMs) {
-        followers
-                .lagging(inSyncReplicas, logEndOffset, nowMs, laggedMs)
-                .forEach(follower -> follower.skipTime(settings.maxLagMs()));
+        followers.lagging(inSyncReplicas, logEndOffset, nowMs, laggedMs).forEach(FollowerProgress::expire);
     }
 
     /** {@code min.insync.replicas} or a lag limit has changed. */

@@ -50,7 +50,7 @@ class LagTest {
         assertThat(leader.onTick(1_000)).isEmpty();
 
         leader.skipLagLimit(1_000, 1_001);
-        assertThat(leader.onTick(1_001)).hasSize(1);
+        assertThat(leader.onTick(1_001)).singleElement().asString().contains("lagMs=1001,");
     }
 
     private void fetch(long fetchOffset, long nowMs) {

@@ -11,7 +11,16 @@ public final class AcksSeen {
     private volatile long noneAtMs;
     private volatile long leaderAtMs;
 
-    AcksSeen() {}
+    private final long unseenUntilMs;
+
+    AcksSeen(long unseenUntilMs) {
+        this.unseenUntilMs = unseenUntilMs;
+    }
+
+    /** Up to this time, clients may have written with any acks; 0 if it has seen all writes. */
+    public long unseenUntilMs() {
+        return unseenUntilMs;
+    }
 
     /** @param acks 0 or 1 */
     void onWrite(short acks, long nowMs) {

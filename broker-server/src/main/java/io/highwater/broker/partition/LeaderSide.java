@@ -47,7 +47,7 @@ public final class LeaderSide {
     private final TopicTraffic traffic;
     private final AppendQueue queue;
     private final AtomicBoolean isLoadingEnd = new AtomicBoolean();
-    private final AcksSeen acksSeen = new AcksSeen();
+    private final AcksSeen acksSeen;
 
     /**
      * What checking the last batch took, for each of its bytes: producers of one topic compress alike. Any of the last
@@ -69,6 +69,8 @@ public final class LeaderSide {
         this.tasks = tasks;
         this.queue = new AppendQueue(services.disk(), tasks.directory().disk());
         this.maintenance = maintenance;
+        this.acksSeen =
+                new AcksSeen(shared.logEndOffset() > 0 ? services.clock().wallMs() : 0);
         this.traffic =
                 services.metrics().traffic().topic(shared.topicPartition().topic());
     }

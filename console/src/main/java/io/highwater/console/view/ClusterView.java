@@ -502,6 +502,13 @@ public final class ClusterView {
                     .count();
             Gaps gaps = silent(answers.keySet(), "some producers and codecs are not checked")
                     .metadata(controllerId.getAsInt());
+            answers.forEach(
+                    (broker, answer) -> gaps.when(
+                            answer.acks().stream()
+                                    .anyMatch(each -> each.unseenUntilMs() > askedMs - TopicAcks.REMEMBERED_MS
+                                            && !Topic.isInternal(each.topic())),
+                            "Broker " + broker
+                                    + " has started within the last hour, and does not know with which acks producers wrote before."));
             return new Covered<>(new LintReport(warnings, false, findings), gaps.at(askedMs));
         });
     }

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.internals.Topic;
@@ -135,6 +136,15 @@ final class GroupMerge {
                 + group.assigned().stream()
                         .mapToInt(each -> each.partitions().size())
                         .sum();
+    }
+
+    static boolean readsOnly(GroupState group, Predicate<String> topics) {
+        for (var each : group.partitions()) {
+            if (!topics.test(each.topic())) {
+                return false;
+            }
+        }
+        return group.assigned().isEmpty() || assignedTopics(group.assigned()).allMatch(topics);
     }
 
     private static boolean reads(GroupState group, String topic) {

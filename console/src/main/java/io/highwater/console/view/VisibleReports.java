@@ -94,21 +94,19 @@ record VisibleReports(Sight sight) {
 
     /** A lag that lacks a topic is not known. */
     private GroupState group(GroupState whole) {
-        long hidden = sight.hidden();
-        var partitions = only(whole.partitions(), each -> sight.ofTopic(each.topic()));
-        var assigned = whole.assigned().stream().map(each -> each.seenBy(sight)).toList();
-        return sight.hidden() == hidden
-                ? whole
-                : new GroupState(
-                        whole.id(),
-                        whole.type(),
-                        whole.state(),
-                        whole.members(),
-                        whole.coordinator(),
-                        -1,
-                        0,
-                        partitions,
-                        assigned);
+        if (GroupMerge.readsOnly(whole, sight::ofTopic)) {
+            return whole;
+        }
+        return new GroupState(
+                whole.id(),
+                whole.type(),
+                whole.state(),
+                whole.members(),
+                whole.coordinator(),
+                -1,
+                0,
+                only(whole.partitions(), each -> sight.ofTopic(each.topic())),
+                whole.assigned().stream().map(each -> each.seenBy(sight)).toList());
     }
 
     private ListedTransaction transaction(ListedTransaction whole) {

@@ -326,6 +326,19 @@ class HttpApiIT {
         assertThat(rules(lint)).containsExactly("one-copy", "acks-leader");
     }
 
+    @Test
+    void lintSaysThatARestartedBrokerHasForgottenTheAcks() {
+        cluster.createTopic(topic, List.of(List.of(2)), Map.of());
+        write("a");
+        cluster.broker(2).stop();
+        cluster.broker(2).start();
+
+        JsonObject lint = Http.awaitJson(
+                cluster.broker(1), "/api/lint", answer -> answer.encode().contains("Broker 2 has started"));
+
+        assertThat(lint.getJsonObject("coverage").getBoolean("complete")).isFalse();
+    }
+
     private List<String> rules(JsonObject lint) {
         return Http.objects(lint, "findings").stream()
                 .filter(finding -> topic.equals(finding.getString("topic")))

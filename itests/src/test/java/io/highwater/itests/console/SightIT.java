@@ -234,6 +234,37 @@ class SightIT {
         }
     }
 
+    @Test
+    void aHeldFetchNamesOnlyTheTopicsThatAUserMayDescribe() throws Exception {
+        try (http;
+                var cluster = secured()
+                        .brokers(2)
+                        .config("highwater.step.enabled", "true")
+                        .start();
+                Admin admin = Admin.create(login(cluster, "broker"))) {
+            admin.createTopics(List.of(new NewTopic("payroll", Map.of(0, List.of(1, 2)))))
+                    .all()
+                    .get();
+            admin.createAcls(Stream.of(0, 1).flatMap(SightIT::rightsOf).toList())
+                    .all()
+                    .get();
+            try (var producer = Clients.producer(cluster.bootstrapServers(), login(cluster, "broker"))) {
+                producer.send(new ProducerRecord<>("payroll", "before")).get();
+                assertThat(answer(cluster, "broker", "POST", "/api/step/hold?broker=1&follower=2"))
+                        .isNotEmpty();
+                eventually()
+                        .until(() -> answer(cluster, "u1", "GET", "/api/step").contains("payroll"));
+
+                for (String path : List.of("/api/step", "/api/why")) {
+                    assertThat(answer(cluster, "u0", "GET", path))
+                            .contains("hold")
+                            .doesNotContain("payroll");
+                }
+                answer(cluster, "broker", "POST", "/api/step/end");
+            }
+        }
+    }
+
     private void check(HighwaterTestCluster cluster, String user) throws Exception {
         Map<String, String> answers = new TreeMap<>();
         for (var route : REQUESTS.entrySet()) {

@@ -20,9 +20,6 @@ import org.jspecify.annotations.Nullable;
  * Looks for what makes records less safe than they could be. Pure; costs a look at each partition.
  */
 public final class DurabilityLint {
-    /** Acks that were seen longer ago are forgotten. */
-    static final long ACKS_REMEMBERED_MS = 3_600_000;
-
     private static final String WARNING = "warning";
     private static final String INFO = "info";
     private static final int ENOUGH_COPIES = 3;
@@ -144,7 +141,7 @@ public final class DurabilityLint {
         if (seen == null) {
             return;
         }
-        if (seen.noneAtMs() > nowMs - ACKS_REMEMBERED_MS) {
+        if (seen.noneAtMs() > nowMs - TopicAcks.REMEMBERED_MS) {
             find(
                     LintRule.ACKS_NONE,
                     WARNING,
@@ -152,7 +149,7 @@ public final class DurabilityLint {
                     "producers write to topic " + name + " with acks=0: they never learn of records that are lost",
                     "set acks=all in the producers");
         }
-        if (seen.leaderAtMs() > nowMs - ACKS_REMEMBERED_MS) {
+        if (seen.leaderAtMs() > nowMs - TopicAcks.REMEMBERED_MS) {
             find(
                     LintRule.ACKS_LEADER,
                     WARNING,

@@ -307,16 +307,20 @@ public final class BrokerStatus {
                 found.stream().map(entry -> EventReport.of(nodeId, entry)).toList());
     }
 
-    private static List<TopicAcks> acks(@Nullable Hosted here) {
+    private List<TopicAcks> acks(@Nullable Hosted here) {
         if (here == null) {
             return List.of();
         }
+        long sinceMs = clock.wallMs() - TopicAcks.REMEMBERED_MS;
         Map<String, TopicAcks> byTopic = new TreeMap<>();
         for (Partition partition : here.partitions.hosted()) {
             AcksSeen acks = partition.leaderSide().acksSeen();
-            if (acks.noneAtMs() > 0 || acks.leaderAtMs() > 0) {
+            if (Math.max(acks.lastAtMs(), acks.unseenUntilMs()) > sinceMs) {
                 String topic = partition.topicPartition().topic();
-                byTopic.merge(topic, new TopicAcks(topic, acks.noneAtMs(), acks.leaderAtMs()), TopicAcks::latest);
+                byTopic.merge(
+                        topic,
+                        new TopicAcks(topic, acks.noneAtMs(), acks.leaderAtMs(), acks.unseenUntilMs()),
+                        TopicAcks::latest);
             }
         }
         return List.copyOf(byTopic.values());

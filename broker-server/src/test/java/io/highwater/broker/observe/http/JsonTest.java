@@ -58,7 +58,7 @@ class JsonTest {
                         "g", "classic", "Empty", 0, List.of(new CoordinatedGroup.Committed("t", 0, 3)), List.of())),
                 List.of(new CoordinatedTransaction(
                         "x", 7, 3, "Ongoing", 60_000, 130, List.of(new PartitionName("t", 0)))),
-                List.of(new TopicAcks("t", 0, 77)),
+                List.of(new TopicAcks("t", 0, 77, 5)),
                 null,
                 List.of(),
                 List.of(),

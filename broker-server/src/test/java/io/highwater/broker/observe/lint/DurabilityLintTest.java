@@ -48,8 +48,7 @@ class DurabilityLintTest {
         brokers(3);
         topic("good", Map.of("min.insync.replicas", "2"), 1, 2, 3);
 
-        assertThat(findings(
-                        Map.of("good", new TopicAcks("good", NOW_MS - 1, NOW_MS - DurabilityLint.ACKS_REMEMBERED_MS))))
+        assertThat(findings(Map.of("good", new TopicAcks("good", NOW_MS - 1, NOW_MS - TopicAcks.REMEMBERED_MS, 0))))
                 .extracting(LintFinding::rule)
                 .containsExactly("acks-none");
     }

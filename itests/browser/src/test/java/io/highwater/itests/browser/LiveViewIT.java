@@ -141,11 +141,10 @@ class LiveViewIT {
             live.page().locator("nav a[data-view=transactions]").click();
             assertThat(live.page().locator("#transactions tbody tr"))
                     .hasText(Pattern.compile("transfers.*Ongoing.*" + topic + "-0"));
-            live.page().locator("nav a[data-view=topics]").click();
-            live.showTopic(topic);
+            live.page().locator("#transactions a").click();
             live.card(topic, 0).locator("button.open").click();
             Locator open = live.page().locator("dialog dl div").filter(hasText("Open transaction"));
-            assertThat(open).containsText("producer");
+            assertThat(open).containsText(Pattern.compile("producer \\d+ \\(transfers\\)"));
 
             producer.commitTransaction();
             assertThat(open).containsText("none");
@@ -182,6 +181,7 @@ class LiveViewIT {
             }
             releaseOne(live, 2);
             awaitStep(live, card, 10, 12L, 12L, 10L);
+            assertThat(release(live, 2)).isFocused();
             releaseOne(live, 3);
             awaitStep(live, card, 10, 12L, 12L, 12L);
             releaseOne(live, 2);
@@ -310,10 +310,13 @@ class LiveViewIT {
 
     private static void releaseOne(LiveViewPage live, int follower) {
         awaitHeld(live, follower);
-        live.page()
+        release(live, follower).press("Enter");
+    }
+
+    private static Locator release(LiveViewPage live, int follower) {
+        return live.page()
                 .locator("#step li[data-follower='" + follower + "'] button")
-                .last()
-                .click();
+                .last();
     }
 
     private static void awaitHeld(LiveViewPage live, int follower) {

@@ -72,6 +72,10 @@ final class LiveViewPage implements AutoCloseable {
 
     /** Returns when the page has opened the address, which must be another one. */
     void goAndWait(String address) {
+        goAndWait(page, address);
+    }
+
+    static void goAndWait(Page page, String address) {
         page.evaluate("""
                 address => new Promise((done) => {
                     addEventListener('hashchange', () => done(), { once: true });

@@ -8,15 +8,20 @@ import com.microsoft.playwright.Download;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Route;
+import com.sun.net.httpserver.HttpServer;
 import io.highwater.testkit.HighwaterCluster;
 import io.highwater.testkit.HighwaterTestCluster;
 import io.vertx.core.json.JsonObject;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -65,6 +70,8 @@ class RecordsPageIT {
             page.reload();
             assertThat(page.locator("#records-note")).containsText("1 matching record. Finished");
             rows.locator("summary").click();
+            assertThat(page).hasURL(Pattern.compile("open=1%3A0"));
+            page.reload();
             assertThat(rows.locator("pre")).containsText("\"to\": [");
             assertThat(rows.locator("pre").textContent()).isEqualTo("""
                     {
@@ -237,6 +244,44 @@ class RecordsPageIT {
             live.go("#/topics/avro/records");
             live.page().locator(".record summary").click();
             assertThat(live.page().locator(".record dl")).containsText("highwater.schema.registry.url");
+        }
+    }
+
+    @Test
+    void theTailWaitsForASchemaAndTheFileHasTheDecodedRecord(Browser browser) throws Exception {
+        CompletableFuture<Void> mayAnswer = new CompletableFuture<>();
+        HttpServer registry = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 9_506), 0);
+        registry.createContext("/schemas/ids/1", exchange -> {
+            mayAnswer.join();
+            String body = exchange.getRequestURI().getPath().endsWith("/versions")
+                    ? "[{\"subject\":\"avro-value\",\"version\":1}]"
+                    : JsonObject.of("schema", "\"string\"").encode();
+            try (exchange) {
+                exchange.sendResponseHeaders(200, 0);
+                exchange.getResponseBody().write(body.getBytes(StandardCharsets.UTF_8));
+            }
+        });
+        registry.start();
+        try (var cluster = HighwaterTestCluster.builder()
+                        .config("highwater.http.port", "0")
+                        .config("highwater.schema.registry.url", "http://127.0.0.1:9506")
+                        .topic("avro", 1)
+                        .start();
+                LiveViewPage live = LiveViewPage.open(browser, cluster.broker(1))) {
+            write(cluster, "avro", null, "\0\0\0\0\1\6pay");
+            live.go("#/topics/avro/records?from=now");
+            assertThat(live.page().locator("#search-gaps")).containsText("schema");
+
+            mayAnswer.complete(null);
+
+            assertThat(live.page().locator(".record [data-of=value]")).hasText("\"pay\"");
+            assertThat(SavedRecordsIT.save(live.page()))
+                    .singleElement()
+                    .asString()
+                    .contains("\"decoded\":", "\"pay\"");
+        } finally {
+            mayAnswer.complete(null);
+            registry.stop(0);
         }
     }
 

@@ -24,6 +24,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -73,6 +74,11 @@ class VerdictPageIT {
             assertThat(page.locator("#events li[data-loss]:has-text('ISR shr')").first())
                     .isAttached();
             picture(page, "one-dead");
+            live.goAndWait("#/topics");
+            page.locator("#event-kinds").selectOption("trouble");
+            assertThat(page.locator("#events [data-kind=ISR_UPDATED]").first()).isAttached();
+            page.locator("#event-kinds").selectOption("all");
+            live.showTopic("orders");
 
             cluster.broker(2).kill();
             assertThat(page.locator("#verdict-lines li").first()).containsText("No active controller: 1 of 3 voters");
@@ -101,8 +107,16 @@ class VerdictPageIT {
 
     @Test
     @HighwaterCluster(brokers = 3, config = "highwater.http.port=0")
-    void theVerdictIsNotGreenOnceTheHeaderKnowsOfAFreeze(HighwaterTestCluster cluster, Browser browser) {
-        try (LiveViewPage live = LiveViewPage.open(browser, cluster.broker(1), 1280, 900)) {
+    void theVerdictIsNotGreenOnceTheHeaderKnowsOfAFreeze(HighwaterTestCluster cluster, Browser browser)
+            throws Exception {
+        cluster.createTopic("orders", 3, 3);
+        try (LiveViewPage live = LiveViewPage.open(browser, cluster.broker(1), 1280, 900);
+                Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrapServers()))) {
+            admin.alterConsumerGroupOffsets(
+                            "billing", Map.of(new TopicPartition("orders", 0), new OffsetAndMetadata(0)))
+                    .all()
+                    .get();
+            admin.fenceProducers(List.of("shop")).all().get();
             Page page = live.page();
             assertThat(page.locator("#verdict")).hasAttribute("data-level", "well");
 
@@ -110,8 +124,11 @@ class VerdictPageIT {
             cluster.broker(3).pause();
 
             assertThat(page.locator("#sum-controller")).hasText("none");
-            assertThat(page.locator("#verdict").getAttribute("data-level")).isNotEqualTo("well");
-            picture(page, "just-frozen");
+            inEachView(page, "just-frozen", () -> {
+                assertThat(page.locator("#verdict").getAttribute("data-level")).isNotEqualTo("well");
+                assertThat(page.locator("#main").innerText())
+                        .doesNotContain("Nothing found", "No transaction is open", "There are no", "There is no such");
+            });
             cluster.broker(2).resume();
             cluster.broker(3).resume();
             assertThat(page.locator("#verdict")).hasAttribute("data-level", "well");
@@ -133,11 +150,12 @@ class VerdictPageIT {
                     .pollInSameThread()
                     .until(() -> page.navigate("http://127.0.0.1:" + port + "/").ok());
 
-            assertThat(page.locator("#verdict-summary")).containsText("waits for a quorum");
-            assertThat(page.locator("#unread")).isVisible();
-            assertThat(page.locator("#main")).isHidden();
-            assertThat(page.locator("#sum-partitions")).hasText("not known");
-            picture(page, "alone");
+            inEachView(page, "alone", () -> {
+                assertThat(page.locator("#verdict-summary")).containsText("waits for a quorum");
+                assertThat(page.locator("#unread")).isVisible();
+                assertThat(page.locator("#main")).isHidden();
+                assertThat(page.locator("#sum-partitions")).hasText("not known");
+            });
 
             cluster.broker(2).start();
             alone.join();
@@ -290,6 +308,22 @@ class VerdictPageIT {
             assertThat(live.page().locator("#records-note")).containsText("User:guest lacks a right");
             assertThat(live.page().locator("body")).not().containsText("secret");
             picture(live.page(), "no-read");
+        }
+    }
+
+    /** Ends in the list of topics. */
+    private static void inEachView(Page page, String state, Runnable assertions) {
+        for (String view : List.of(
+                "groups",
+                "groups/billing",
+                "transactions",
+                "findings",
+                "topics/orders",
+                "topics/orders/records",
+                "topics")) {
+            LiveViewPage.goAndWait(page, "#/" + view);
+            assertions.run();
+            picture(page, state + "-" + view.replace('/', '-'));
         }
     }
 }
