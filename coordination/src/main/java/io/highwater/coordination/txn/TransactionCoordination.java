@@ -1,5 +1,6 @@
 package io.highwater.coordination.txn;
 
+import com.github.benmanes.caffeine.cache.Cache;
 import io.highwater.coordination.pattern.PatternThreads;
 import io.highwater.coordination.runtime.CoordinatorTime;
 import io.highwater.coordination.runtime.RecordWeight;
@@ -90,6 +91,7 @@ public final class TransactionCoordination extends ShardCoordinator<TransactionS
     private final TransactionMarkers markers;
     private final LongSupplier producerIds;
     private final DoubtedLogs inDoubt;
+    private final Cache<Long, List<TopicPartition>> lastPartitions = ExpectedPartitions.newMemory();
 
     /** A search may be slow, and must delay neither an event loop nor a transaction. Any client may send a pattern. */
     private final ThreadPool patterns =
@@ -164,7 +166,15 @@ public final class TransactionCoordination extends ShardCoordinator<TransactionS
                 this::complete,
                 retry -> Clock.SYSTEM.after(MARKER_RETRY_MS, () -> markerRetries.execute(retry)));
         senders.put(partition, sender);
-        return new TransactionShard(context, settings, clusterVersion, producerIds, sender, inDoubt, fencing);
+        return new TransactionShard(
+                context,
+                settings,
+                clusterVersion,
+                producerIds,
+                sender,
+                inDoubt,
+                fencing,
+                new ExpectedPartitions(lastPartitions));
     }
 
     /** To be called before the first election. */

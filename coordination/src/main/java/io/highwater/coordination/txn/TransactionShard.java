@@ -56,6 +56,7 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
     private final DoubtedIds doubted = new DoubtedIds();
     private final DoubtedLogs logsInDoubt;
     private final FencingListener fencing;
+    private final ExpectedPartitions expected;
 
     /**
      * No ids yet.
@@ -70,7 +71,9 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
             LongSupplier producerIds,
             MarkerSender markers,
             DoubtedLogs logsInDoubt,
-            FencingListener fencing) {
+            FencingListener fencing,
+            ExpectedPartitions expected) {
+        this.expected = expected;
         this.fencing = fencing;
         this.context = context;
         this.settings = settings;
@@ -96,7 +99,7 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
      */
     CoordinatorResult<ProducerAnswer, CoordinatorRecord> initProducer(
             String id, int timeoutMs, @Nullable Producer caller) {
-        TransactionState state = transactions.get(id);
+        TransactionState state = find(id);
         if (state == null) {
             Producer first = new Producer(producerIds.getAsLong(), (short) 0);
             return append(id, TransactionState.created(first, timeoutMs, now()), ProducerAnswer.of(first));
@@ -167,20 +170,22 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
         if (state == null || error != Errors.NONE) {
             return answer(error);
         }
+        boolean hasOwnEpoch = clientVersion >= TransactionState.BUMPS_EPOCH;
+        Collection<TopicPartition> logged = expected.add(id, state, partitions, hasOwnEpoch);
         // Each transaction of a new client has an epoch of its own. An old client may mean its next one, and ask a
         // broker that leads no more and does not know it: the log has to say whether this transaction is the present
         // one.
-        if (clientVersion >= TransactionState.BUMPS_EPOCH
+        if (hasOwnEpoch
                 && state.status() == TransactionStatus.ONGOING
                 && state.partitions().containsAll(partitions)) {
             return answer(Errors.NONE);
         }
-        return append(id, state.with(partitions, clientVersion, now()), Errors.NONE);
+        return append(id, state.with(logged, clientVersion, now()), Errors.NONE);
     }
 
     /** Whether the transaction has these partitions: a partition asks before it takes the first record. */
     Map<TopicPartition, Errors> verify(String id, Producer producer, Collection<TopicPartition> partitions) {
-        TransactionState state = transactions.get(id);
+        TransactionState state = find(id);
         Errors error = mayWrite(id, state, producer);
         Map<TopicPartition, Errors> errors = new HashMap<>();
         for (TopicPartition partition : partitions) {
@@ -208,7 +213,7 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
      */
     CoordinatorResult<ProducerAnswer, CoordinatorRecord> end(
             String id, Producer producer, TransactionResult result, short clientVersion) {
-        TransactionState state = transactions.get(id);
+        TransactionState state = find(id);
         if (state == null) {
             return answer(ProducerAnswer.of(Errors.INVALID_PRODUCER_ID_MAPPING));
         }
@@ -300,6 +305,7 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
         if (state == null || !state.isSameRecordAs(decided)) {
             return new CoordinatorResult<>(List.of());
         }
+        expected.onCompleted(id, state);
         return new CoordinatorResult<>(List.of(record(id, state.completed(now()))));
     }
 
@@ -358,7 +364,7 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
                 decided.put(id, state);
             } else if (state.hasTimedOut(now())) {
                 try {
-                    overdue.put(id, aborted(state));
+                    overdue.put(id, aborted(expected.actual(id, state)));
                 } catch (CoordinatorLoadInProgressException e) {
                     LOG.debug("No producer id for {}, which is aborted later", id);
                 }
@@ -417,7 +423,7 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
         Map<String, TransactionLogValue> aborts = new HashMap<>();
         for (Orphan orphan : orphans) {
             String id = ids.getOrDefault(orphan.producerId(), "");
-            TransactionState state = transactions.get(id);
+            TransactionState state = find(id);
             Producer producer = new Producer(orphan.producerId(), orphan.producerEpoch());
             if (state != null && state.mayWrite(producer) == Errors.NONE) {
                 aborts.put(id, aborted(state));
@@ -435,7 +441,8 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
     /** The state of an id, or null. */
     @Nullable
     TransactionState find(String id) {
-        return transactions.get(id);
+        TransactionState logged = transactions.get(id);
+        return logged == null ? null : expected.actual(id, logged);
     }
 
     /** The ids, of these or with null of all, whose commit is decided and still lacks markers. */
@@ -455,7 +462,7 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
         List<DescribeTransactionsResponseData.TransactionState> open = new ArrayList<>();
         transactions.forEach((id, state) -> {
             if (state.status().isOpen() && ofProducers.contains(state.producer().id())) {
-                open.add(TransactionListing.describe(id, state, null));
+                open.add(TransactionListing.describe(id, expected.actual(id, state), null));
             }
         });
         return new CoordinatorResult<>(confirms ? List.of(tombstone("")) : List.of(), open);
@@ -464,7 +471,9 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
     /** The committed state of all ids. A map, because the library lists an id twice after a change of it was undone. */
     Map<String, TransactionState> all(long committedOffset) {
         Map<String, TransactionState> all = new HashMap<>();
-        transactions.entrySet(committedOffset).forEach(entry -> all.put(entry.getKey(), entry.getValue()));
+        transactions
+                .entrySet(committedOffset)
+                .forEach(entry -> all.put(entry.getKey(), expected.actual(entry.getKey(), entry.getValue())));
         return all;
     }
 
@@ -478,6 +487,7 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
             transactions.remove(id);
             renewals.remove(id);
             doubted.remove(id);
+            expected.forget(id);
         } else {
             transactions.put(id, new TransactionState(doubted.replay(id, (TransactionLogValue) value.message())));
             renewals.replay(id, (TransactionLogValue) value.message());

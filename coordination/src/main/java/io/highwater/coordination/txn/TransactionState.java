@@ -147,6 +147,13 @@ final class TransactionState {
                 .setClientTransactionVersion(newClientVersion);
     }
 
+    /** As if its record lacked these partitions. */
+    TransactionState without(Set<TopicPartition> unused) {
+        Set<TopicPartition> rest = new HashSet<>(partitions);
+        rest.removeAll(unused);
+        return new TransactionState(copy().setTransactionPartitions(topicsOf(rest)));
+    }
+
     /**
      * The outcome is decided; the markers say so to the partitions.
      *

@@ -67,7 +67,8 @@ final class Coordinating {
                         this::newProducerId,
                         sender,
                         new DoubtedLogs(inDoubt, partition -> takesWrites),
-                        FencingListener.NONE));
+                        FencingListener.NONE,
+                        new ExpectedPartitions(ExpectedPartitions.newMemory())));
         self[0].start();
         return self[0];
     }

@@ -14,6 +14,9 @@ enum TransactionMutation {
             MarkerSender.class,
             "errors.getOrDefault(partition, Errors.NETWORK_EXCEPTION)",
             "errors.getOrDefault(partition, Errors.NONE)"),
+    /** A partition that was expected, and then written, gets no marker. */
+    FORGETS_THAT_AN_EXPECTED_PARTITION_WAS_ADDED(
+            ExpectedPartitions.class, "added.forEach(known.partitions::remove);", ""),
     /** The markers of a former coordinator may not be written. */
     A_NEW_COORDINATOR_SENDS_NO_MARKERS(TransactionShard.class, "                decided.put(id, state);", ""),
     A_NEW_COORDINATOR_ABORTS_WHAT_IS_PREPARED(

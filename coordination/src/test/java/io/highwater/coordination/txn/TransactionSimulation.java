@@ -201,7 +201,8 @@ final class TransactionSimulation {
                         producerIds::getAndIncrement,
                         sender,
                         new DoubtedLogs(inDoubt, partition -> true),
-                        FencingListener.NONE));
+                        FencingListener.NONE,
+                        new ExpectedPartitions(ExpectedPartitions.newMemory())));
         coordinators.forEach(former -> time.after(random.nextInt(LATEST_MS), () -> {
             if (coordinators.remove(former)) {
                 former.close();
