@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 
@@ -15,7 +16,7 @@ import org.apache.kafka.common.TopicPartition;
  * transaction also names the partitions of the last one, so adding one of them needs no further record. Those that the
  * producer does not add are left out again when the transaction ends.
  *
- * <p>Only this coordinator knows which those are. Its successor sends markers to all, which does no harm. One thread at a
+ * <p>Only this coordinator knows which those are. Its successor sends markers to all. One thread at a
  * time.
  */
 final class ExpectedPartitions {
@@ -57,13 +58,9 @@ final class ExpectedPartitions {
             }
             return added;
         }
-        unused.remove(id);
         List<TopicPartition> expected =
                 hasOwnEpoch ? last.getIfPresent(state.producer().id()) : null;
-        if (expected == null) {
-            return added;
-        }
-        Set<TopicPartition> others = new HashSet<>(expected);
+        Set<TopicPartition> others = new HashSet<>(Objects.requireNonNullElse(expected, List.of()));
         added.forEach(others::remove);
         unused.put(id, new Unused(state.producer(), others));
         Set<TopicPartition> all = new HashSet<>(others);
@@ -71,15 +68,19 @@ final class ExpectedPartitions {
         return all;
     }
 
+    /**
+     * Whether this coordinator began the open transaction. Any other must log each addition: the one that began it may be
+     * elected again, and must then not take the partition for unused.
+     */
+    boolean hasBegun(String id, TransactionState state) {
+        Unused known = unused.get(id);
+        return known != null && state.status() == TransactionStatus.ONGOING && known.producer.equals(state.producer());
+    }
+
     /** The same state with only the partitions that its producer has added. */
     TransactionState actual(String id, TransactionState state) {
-        Unused known = unused.get(id);
-        return known == null
-                        || known.partitions.isEmpty()
-                        || state.status() != TransactionStatus.ONGOING
-                        || !known.producer.equals(state.producer())
-                ? state
-                : state.without(known.partitions);
+        Set<TopicPartition> others = hasBegun(id, state) ? Objects.requireNonNull(unused.get(id)).partitions : Set.of();
+        return others.isEmpty() ? state : state.without(others);
     }
 
     /** The markers of this transaction are written. */

@@ -175,9 +175,7 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
         // Each transaction of a new client has an epoch of its own. An old client may mean its next one, and ask a
         // broker that leads no more and does not know it: the log has to say whether this transaction is the present
         // one.
-        if (hasOwnEpoch
-                && state.status() == TransactionStatus.ONGOING
-                && state.partitions().containsAll(partitions)) {
+        if (hasOwnEpoch && expected.hasBegun(id, state) && state.partitions().containsAll(partitions)) {
             return answer(Errors.NONE);
         }
         return append(id, state.with(logged, clientVersion, now()), Errors.NONE);

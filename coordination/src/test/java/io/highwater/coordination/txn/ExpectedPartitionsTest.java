@@ -71,6 +71,14 @@ class ExpectedPartitionsTest {
     }
 
     @Test
+    void anotherCoordinatorLogsAnAdditionSoThatTheFirstCannotReturnWithoutIt() {
+        coordinator.failOver();
+        coordinator.replicating(false);
+
+        assertThat(coordinator.addLater(producer, NEW, PAYMENTS)).isNotDone();
+    }
+
+    @Test
     void aRequestOfTheOlderProtocolAddsAnExpectedPartitionToo() {
         coordinator.add(producer, OLD, REFUNDS);
 
