@@ -53,6 +53,7 @@ import io.highwater.controlplane.ControlPlane;
 import io.highwater.controlplane.ImageListener;
 import io.highwater.coordination.group.GroupCoordination;
 import io.highwater.coordination.txn.TransactionCoordination;
+import io.highwater.scheduling.ThreadPool;
 import io.netty.channel.EventLoopGroup;
 import io.vertx.core.Context;
 import io.vertx.core.internal.VertxInternal;
@@ -68,6 +69,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Creates the parts that report the state of a node, and the console if its jar is on the class path. */
 final class StatusAssembly {
+    /** Each holds a response of up to 4 MiB. One beyond this gives no ages. */
+    private static final int MAX_WAITING_DATINGS = 8;
+
     private static final long READERS_PERIOD_MS = 15_000;
 
     private final NodeParts node;
@@ -96,7 +100,9 @@ final class StatusAssembly {
         isrHistory = new IsrHistory(node.clock()::wallMs);
         conditionLog = new ConditionLog(journal);
         marks = new CommitMarks(node.clock()::monotonicMs);
-        leaders = new LeaderPositions(node.controlPlane()::image, node.clock());
+        ThreadPool dating = ThreadPool.single("lag-dating", MAX_WAITING_DATINGS);
+        steps.done("the thread that dates lags", dating::shutdown);
+        leaders = new LeaderPositions(node.controlPlane()::image, node.clock(), dating);
         conditions = readiness.conditions();
         BrokerConfig config = node.config();
 

@@ -215,12 +215,12 @@ public final class ApiRoutes implements HttpRoutes {
             }
             names.add(name);
         }
-        boolean wantsGroups = "1".equals(request.getParam("groups"));
+        boolean wantsGroups = number(request, "groups", 0, 0, 1) == 1;
         LiveStream.Wanted wanted = new LiveStream.Wanted(
                 names,
-                "1".equals(request.getParam("events")),
+                number(request, "events", 0, 0, 1) == 1,
                 since(request),
-                "1".equals(request.getParam("cluster")),
+                number(request, "cluster", 0, 0, 1) == 1,
                 wantsGroups,
                 (int) number(request, "hz", LiveStream.DEFAULT_HZ, 1, LiveStream.MOST_HZ),
                 kindParameter(request),

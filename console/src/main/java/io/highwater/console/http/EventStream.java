@@ -57,6 +57,11 @@ final class EventStream implements LiveStream.Sink {
         write(() -> Buffer.buffer(": still here\n\n"));
     }
 
+    @Override
+    public void end(String reason) {
+        client.close(reason);
+    }
+
     /** @param event gives null if it is too long */
     private void write(Supplier<@Nullable Buffer> event) {
         unsent.incrementAndGet();

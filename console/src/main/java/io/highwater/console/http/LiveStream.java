@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.apache.kafka.common.errors.AuthorizationException;
 import org.jspecify.annotations.Nullable;
 
 /** Sends one open page what has changed, each kind of news at its own rate. The answer thread. */
@@ -84,6 +85,8 @@ final class LiveStream {
         void send(String event, Object data);
 
         void stillHere();
+
+        void end(String reason);
     }
 
     LiveStream(ClusterView view, Viewer viewer, Wanted wanted, Sink sink, LongSupplier monotonicMs) {
@@ -146,7 +149,12 @@ final class LiveStream {
         part.underWay = true;
         part.dueMs = nowMs + part.periodMs;
         try {
-            var unused = part.tell.get().whenComplete((done, failure) -> part.underWay = false);
+            var unused = part.tell.get().whenComplete((done, failure) -> {
+                part.underWay = false;
+                if (failure != null && failure.getCause() instanceof AuthorizationException revoked) {
+                    sink.end(String.valueOf(revoked.getMessage()));
+                }
+            });
         } catch (RuntimeException e) {
             part.underWay = false; // to be asked again
             throw e;

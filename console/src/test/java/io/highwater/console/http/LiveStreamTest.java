@@ -237,5 +237,10 @@ class LiveStreamTest {
         public void stillHere() {
             signsOfLife++;
         }
+
+        @Override
+        public void end(String reason) {
+            sent.add("end " + reason);
+        }
     }
 }

@@ -3,10 +3,12 @@ package io.highwater.itests.console;
 import static io.highwater.itests.rig.InJvmQuorum.eventually;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.highwater.itests.rig.Clients;
 import io.highwater.testkit.HighwaterTestCluster;
 import io.vertx.core.json.JsonObject;
+import java.io.UncheckedIOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -228,6 +230,7 @@ class SightIT {
                 check(cluster, "u" + bits);
             }
             assertThat(answer(cluster, "u0", "GET", "/metrics")).contains("highwater_scrape_filtered 1");
+            assertAStreamEndsWithItsRight(cluster, admin);
             assertThat(answer(cluster, "broker", "GET", "/metrics")).contains("highwater_scrape_filtered 0");
             assertThat(new JsonObject(answer(cluster, "u0", "GET", "/api/why")).getString("severity"))
                     .isEqualTo(new JsonObject(answer(cluster, "broker", "GET", "/api/why")).getString("severity"));
@@ -252,8 +255,14 @@ class SightIT {
                 producer.send(new ProducerRecord<>("payroll", "before")).get();
                 assertThat(answer(cluster, "broker", "POST", "/api/step/hold?broker=1&follower=2"))
                         .isNotEmpty();
-                eventually()
-                        .until(() -> answer(cluster, "u1", "GET", "/api/step").contains("payroll"));
+                eventually().until(() -> {
+                    boolean isNamed = answer(cluster, "u1", "GET", "/api/step").contains("payroll");
+                    if (!isNamed) { // a fetch names only the partitions whose offsets have changed
+                        var unused = producer.send(new ProducerRecord<>("payroll", "more"));
+                        answer(cluster, "broker", "POST", "/api/step/release?broker=1&follower=2");
+                    }
+                    return isNamed;
+                });
 
                 for (String path : List.of("/api/step", "/api/why")) {
                     assertThat(answer(cluster, "u0", "GET", path))
@@ -262,6 +271,17 @@ class SightIT {
                 }
                 answer(cluster, "broker", "POST", "/api/step/end");
             }
+        }
+    }
+
+    private void assertAStreamEndsWithItsRight(HighwaterTestCluster cluster, Admin admin) throws Exception {
+        try (Stream<String> lines =
+                send(cluster, "u1", "GET", "/api/live?cluster=1").body()) {
+            admin.deleteAcls(List.of(rightsOf(1).findFirst().orElseThrow().toFilter()))
+                    .all()
+                    .get();
+
+            assertThatThrownBy(() -> lines.limit(100).forEach(line -> {})).isInstanceOf(UncheckedIOException.class);
         }
     }
 

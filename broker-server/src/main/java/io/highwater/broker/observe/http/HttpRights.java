@@ -32,6 +32,7 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.AuthenticationException;
+import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.AuthorizerNotReadyException;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -153,6 +154,7 @@ public final class HttpRights {
         SocketAddress client = request.remoteAddress();
         Access needed = neededFor(request);
         List<Access> named = needsRightOnTopic(request) ? List.of() : namedIn(request);
+        boolean isStream = request.path().equals(STREAM);
         KafkaPrincipal ofTicket = tickets.userOf(authorization);
         Proof proof = ofTicket != null ? Proof.TICKET : proofOf(authorization, session);
         Callable<@Nullable Refusal> check = () -> {
@@ -161,7 +163,7 @@ public final class HttpRights {
                     from,
                     "HTTP",
                     session == null ? SecurityProtocol.PLAINTEXT : SecurityProtocol.SSL);
-            account.setViewer(viewerOf(caller));
+            account.setViewer(viewerOf(caller, isStream ? needed : null));
             if (proof == Proof.TICKET
                     && needed.operation() == AclOperation.READ
                     && session == null
@@ -242,9 +244,16 @@ public final class HttpRights {
         }
     }
 
-    private Viewer viewerOf(Caller caller) {
+    /** @param lasting the right of a request that goes on, and ends with it */
+    private Viewer viewerOf(Caller caller, @Nullable Access lasting) {
         return new Viewer(
-                () -> Sight.of(new Question(caller, authorizer.forOneRequest())),
+                () -> {
+                    Question user = new Question(caller, authorizer.forOneRequest());
+                    if (lasting != null && !user.wouldAllow(lasting)) {
+                        throw new AuthorizationException(caller.principal() + " has lost the right to its stream");
+                    }
+                    return Sight.of(user);
+                },
                 authorizer.mayWait() ? pluginThreads : Runnable::run);
     }
 

@@ -18,7 +18,7 @@ public record Viewer(Supplier<Sight> sights, Executor threads) {
     /** Without an authorizer, or with a token. */
     public static final Viewer OF_ALL = new Viewer(Sight::whole, Runnable::run);
 
-    /** Makes one answer. */
+    /** Makes one answer. Fails with Kafka's {@code AuthorizationException} if a stream's user has lost its right. */
     public <T extends @Nullable Object> CompletionStage<T> sees(Function<Sight, T> answer) {
         return CompletableFuture.supplyAsync(() -> answer.apply(sights.get()), threads);
     }

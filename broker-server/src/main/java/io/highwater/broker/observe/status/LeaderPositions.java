@@ -10,6 +10,7 @@ import io.highwater.controlplane.BrokerView;
 import io.highwater.controlplane.ClusterImage;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.scheduling.Clock;
+import io.highwater.storage.segment.TimestampedOffset;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -20,6 +21,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -27,11 +29,8 @@ import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.BaseRecords;
-import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.jspecify.annotations.Nullable;
 
@@ -58,6 +57,7 @@ public final class LeaderPositions implements Peers {
 
     private final Supplier<ClusterImage> image;
     private final Clock clock;
+    private final Executor reading;
 
     /** By broker, since when an answer is missing. */
     private final Map<Integer, Long> owedSinceMs = new ConcurrentHashMap<>();
@@ -69,8 +69,13 @@ public final class LeaderPositions implements Peers {
         <T> CompletionStage<T> send(int brokerId, PeerRequest<T> request);
     }
 
-    /** Gives no answer until it is connected. */
-    public LeaderPositions(Supplier<ClusterImage> image, Clock clock) {
+    /**
+     * Gives no answer until it is connected.
+     *
+     * @param reading decompresses batches
+     */
+    public LeaderPositions(Supplier<ClusterImage> image, Clock clock, Executor reading) {
+        this.reading = reading;
         this.image = image;
         this.clock = clock;
     }
@@ -179,38 +184,40 @@ public final class LeaderPositions implements Peers {
                             new FetchPartition().setFetchOffset(nextOf(each)).setPartitionMaxBytes(partitionBytes));
                 }
             }
-            return send(PeerRequest.fetch(wanted, MAX_FETCH_BYTES, 0)).thenCompose(found -> {
-                Set<Position> done = new HashSet<>();
-                asked.forEach((name, position) -> {
-                    var data = found.get(name);
-                    if (data == null || data.errorCode() != Errors.NONE.code() || read(position, data.records())) {
-                        done.add(position);
-                    }
-                });
-                return done.isEmpty()
-                        ? CompletableFuture.completedFuture(false)
-                        : date(
-                                undated.stream()
-                                        .filter(each -> !done.contains(each))
-                                        .toList(),
-                                done.size() == asked.size()
-                                        ? partitionBytes
-                                        : Math.min(4 * partitionBytes, MAX_FETCH_BYTES),
-                                deadlineMs);
-            });
+            return send(PeerRequest.fetch(wanted, MAX_FETCH_BYTES, 0))
+                    .thenComposeAsync(
+                            found -> {
+                                Set<Position> done = new HashSet<>();
+                                asked.forEach((name, position) -> {
+                                    var data = found.get(name);
+                                    if (data == null
+                                            || data.errorCode() != Errors.NONE.code()
+                                            || read(position, data.records())) {
+                                        done.add(position);
+                                    }
+                                });
+                                return done.isEmpty()
+                                        ? CompletableFuture.completedFuture(false)
+                                        : date(
+                                                undated.stream()
+                                                        .filter(each -> !done.contains(each))
+                                                        .toList(),
+                                                done.size() == asked.size()
+                                                        ? partitionBytes
+                                                        : Math.min(4 * partitionBytes, MAX_FETCH_BYTES),
+                                                deadlineMs);
+                            },
+                            reading);
         }
 
-        /** Only the batch's header, because this runs on an event loop. False if the batch was too large to come. */
+        /** False if the batch was too large to come. */
         private boolean read(Position position, @Nullable BaseRecords records) {
-            RecordBatch batch = records instanceof MemoryRecords fetched ? fetched.firstBatch() : null;
             bytesLeft -= records == null ? 0 : records.sizeInBytes();
-            if (batch instanceof DefaultRecordBatch current) {
-                boolean isAtItsBeginning = nextOf(position) <= batch.baseOffset()
-                        && batch.deleteHorizonMs().isEmpty()
-                        && batch.timestampType() == TimestampType.CREATE_TIME;
-                timestampsMs.put(position, isAtItsBeginning ? current.baseTimestamp() : batch.maxTimestamp());
+            if (records instanceof MemoryRecords fetched && fetched.firstBatch() != null) {
+                timestampsMs.put(position, TimestampedOffset.timestampAt(fetched.buffer(), nextOf(position)));
+                return true;
             }
-            return batch != null;
+            return false;
         }
 
         private boolean hasRecords(Position position) {
