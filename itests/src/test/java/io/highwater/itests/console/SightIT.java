@@ -48,7 +48,6 @@ import org.junit.jupiter.api.Test;
 /** Each HTTP path tells each set of rights only what Kafka's protocol tells the same user. */
 @NullUnmarked
 @Tag("long")
-@Tag("gate")
 class SightIT {
     private static final String PLAIN = "org.apache.kafka.common.security.plain.PlainLoginModule required";
     private static final TopicPartition PAYROLL = new TopicPartition("payroll", 0);
@@ -165,6 +164,7 @@ class SightIT {
     }
 
     @Test
+    @Tag("gate")
     void noAnswerHasWhatKafkasProtocolRefusesAndEachRightShowsItsFact() throws Exception {
         try (http;
                 var cluster = secured().start();
