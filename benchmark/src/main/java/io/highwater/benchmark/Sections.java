@@ -49,6 +49,11 @@ record Sections(double length, double size) {
                         List.of(
                                 produce(50, 15),
                                 new Scenario(
+                                        "small-records",
+                                        "produce 100 bytes to 16 partitions",
+                                        timed(10, 10),
+                                        cluster -> new ProduceLoad(cluster, 100, 16)),
+                                new Scenario(
                                         "pipeline",
                                         "64 KiB batches, with a consumer",
                                         timed(15, 15),
@@ -95,7 +100,10 @@ record Sections(double length, double size) {
                 produce(30, 20),
                 consume(),
                 new Scenario(
-                        "small-records", "produce 100 bytes", timed(4, 8), cluster -> new ProduceLoad(cluster, 100)),
+                        "small-records",
+                        "produce 100 bytes",
+                        timed(4, 8),
+                        cluster -> new ProduceLoad(cluster, 100, 12)),
                 latency(20_000, 10),
                 latency(1000, 3),
                 new Scenario(
@@ -123,7 +131,7 @@ record Sections(double length, double size) {
 
     private Scenario produce(int warmUpSeconds, int seconds) {
         return new Scenario(
-                "produce", "produce", timed(warmUpSeconds, seconds), cluster -> new ProduceLoad(cluster, 1024));
+                "produce", "produce", timed(warmUpSeconds, seconds), cluster -> new ProduceLoad(cluster, 1024, 12));
     }
 
     private Scenario consume() {

@@ -14,7 +14,7 @@ public final class ConsumeLoad implements MeasuredLoad {
 
     public ConsumeLoad(MeasuredCluster cluster) throws Exception {
         this.cluster = cluster;
-        writer = ProduceLoad.newWriter(cluster, CountingWriter.KIB);
+        writer = ProduceLoad.newWriter(cluster, CountingWriter.KIB, 12);
         while (writer.sent() < RECORDS) {
             // Evenly, so that both clusters need the same number of fetches.
             writer.send((int) (writer.sent() % writer.topic().partitionCount()), () -> {});

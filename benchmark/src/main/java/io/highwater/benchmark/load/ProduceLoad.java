@@ -6,21 +6,23 @@ import io.highwater.benchmark.nodes.MeasuredCluster;
 import java.util.List;
 import java.util.Map;
 
-/** One producer with default settings writes to 12 partitions as fast as it can. */
+/** One producer with default settings writes as fast as it can. */
 public final class ProduceLoad implements MeasuredLoad {
     /** Over all replicas. A turn ends at this size; a topic that has half of it is replaced before the next. */
     private static final long MAX_BYTES = 1_200_000_000;
 
     private final MeasuredCluster cluster;
     private final int recordBytes;
+    private final int partitions;
     private final long maxRecords;
     private CountingWriter writer;
 
-    public ProduceLoad(MeasuredCluster cluster, int recordBytes) throws Exception {
+    public ProduceLoad(MeasuredCluster cluster, int recordBytes, int partitions) throws Exception {
+        this.partitions = partitions;
         this.cluster = cluster;
         this.recordBytes = recordBytes;
         maxRecords = MAX_BYTES / recordBytes / cluster.size();
-        writer = newWriter(cluster, recordBytes);
+        writer = newWriter(cluster, recordBytes, partitions);
     }
 
     @Override
@@ -28,7 +30,7 @@ public final class ProduceLoad implements MeasuredLoad {
         if (writer.sent() > maxRecords / 2) {
             verify();
             cluster.clear();
-            writer = newWriter(cluster, recordBytes);
+            writer = newWriter(cluster, recordBytes, partitions);
         }
         long before = writer.sent();
         Stopwatch watch = cluster.stopwatch();
@@ -51,9 +53,11 @@ public final class ProduceLoad implements MeasuredLoad {
         writer.verify();
     }
 
-    static CountingWriter newWriter(MeasuredCluster cluster, int recordBytes) throws Exception {
+    static CountingWriter newWriter(MeasuredCluster cluster, int recordBytes, int partitions) throws Exception {
         var writer = new CountingWriter(
-                cluster.createTopic(12, Map.of()), List.of(cluster.clients().producer(Map.of())), recordBytes);
+                cluster.createTopic(partitions, Map.of()),
+                List.of(cluster.clients().producer(Map.of())),
+                recordBytes);
         writer.connect();
         return writer;
     }
