@@ -55,6 +55,24 @@ class LauncherInputTest {
         assertThat(options.contains("jmxremote.port=9999")).isEqualTo(isNode);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "start -c file, true",
+        "--config=file start, true",
+        "start --format --config file, true",
+        "start, false",
+        "start --set a=b, false",
+        "testkit --brokers 3, false",
+        "doctor -c file, false"
+    })
+    void onlyANodeWithASettingsFileGetsTheFullCompiler(String line, boolean isLasting) throws Exception {
+        String options = Installation.in(directory)
+                .echo(List.of("HIGHWATER_CACHE=none"), (Object[]) ("bin/highwater " + line).split(" ", -1))
+                .endsWith(0);
+
+        assertThat(options.contains("Inline")).isNotEqualTo(isLasting);
+    }
+
     /** The jar has only the name of the class that shows a build to know these commands. */
     @Test
     void nodesStopWithTheLastBuildWhileTheSourcesDoNotCompile() throws Exception {
