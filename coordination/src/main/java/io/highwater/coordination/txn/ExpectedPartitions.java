@@ -23,8 +23,10 @@ final class ExpectedPartitions {
     /** Of all producers together, about 3 MB. Beyond that, a producer waits for a sync for each partition. */
     private static final int MAX_REMEMBERED = 50_000;
 
-    /** The partitions of each producer id's last transaction. */
-    private final Cache<Long, List<TopicPartition>> last;
+    private static final int ID_CHARS_PER_PARTITION = 32;
+
+    /** The partitions of each transactional id's last transaction. */
+    private final Cache<String, List<TopicPartition>> last;
 
     private final Map<String, Unused> unused = new HashMap<>();
 
@@ -32,15 +34,16 @@ final class ExpectedPartitions {
     private record Unused(Producer producer, Set<TopicPartition> partitions) {}
 
     /** @param last from {@link #newMemory}; the shards of a broker share it */
-    ExpectedPartitions(Cache<Long, List<TopicPartition>> last) {
+    ExpectedPartitions(Cache<String, List<TopicPartition>> last) {
         this.last = last;
     }
 
-    static Cache<Long, List<TopicPartition>> newMemory() {
+    static Cache<String, List<TopicPartition>> newMemory() {
         return Caffeine.newBuilder()
                 .executor(Runnable::run)
                 .maximumWeight(MAX_REMEMBERED)
-                .weigher((Long producerId, List<TopicPartition> partitions) -> 2 + partitions.size())
+                .weigher((String id, List<TopicPartition> partitions) ->
+                        2 + id.length() / ID_CHARS_PER_PARTITION + partitions.size())
                 .build();
     }
 
@@ -58,8 +61,7 @@ final class ExpectedPartitions {
             }
             return added;
         }
-        List<TopicPartition> expected =
-                hasOwnEpoch ? last.getIfPresent(state.producer().id()) : null;
+        List<TopicPartition> expected = hasOwnEpoch ? last.getIfPresent(id) : null;
         Set<TopicPartition> others = new HashSet<>(Objects.requireNonNullElse(expected, List.of()));
         added.forEach(others::remove);
         unused.put(id, new Unused(state.producer(), others));
@@ -87,13 +89,15 @@ final class ExpectedPartitions {
     void onCompleted(String id, TransactionState decided) {
         unused.remove(id);
         if (decided.partitions().size() > 1 && decided.clientVersion() >= TransactionState.BUMPS_EPOCH) {
-            last.put(decided.afterCompletion().id(), List.copyOf(decided.partitions()));
+            last.put(id, List.copyOf(decided.partitions()));
         } else {
-            last.invalidate(decided.producer().id());
+            last.invalidate(id);
         }
     }
 
+    /** The id has expired, or has another coordinator. */
     void forget(String id) {
         unused.remove(id);
+        last.invalidate(id);
     }
 }

@@ -91,7 +91,7 @@ public final class TransactionCoordination extends ShardCoordinator<TransactionS
     private final TransactionMarkers markers;
     private final LongSupplier producerIds;
     private final DoubtedLogs inDoubt;
-    private final Cache<Long, List<TopicPartition>> lastPartitions = ExpectedPartitions.newMemory();
+    private final Cache<String, List<TopicPartition>> lastPartitions = ExpectedPartitions.newMemory();
 
     /** A search may be slow, and must delay neither an event loop nor a transaction. Any client may send a pattern. */
     private final ThreadPool patterns =

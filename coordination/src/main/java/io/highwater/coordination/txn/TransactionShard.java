@@ -343,6 +343,7 @@ final class TransactionShard implements CoordinatorShard<CoordinatorRecord> {
     @Override
     public void onUnloaded() {
         markers.close();
+        transactions.keySet().forEach(expected::forget);
     }
 
     private void later(String name, long delayMs, Supplier<CoordinatorResult<Void, CoordinatorRecord>> task) {
