@@ -101,9 +101,6 @@ public final class Apply {
         DifferencesText.lines(all).forEach(out::println);
         Optional.ofNullable(DifferencesText.beyond(file, all.cluster, reader.questions.topicNames()))
                 .ifPresent(out::println);
-        if (file.owned().whole() != null && all.cluster.users() == null) {
-            out.println("Users are not compared, because the cluster does not show them.");
-        }
         if (file.owned().whole() != null && reader.questions.groupsWithSettings() == null) {
             out.println("Only the groups in the files are compared, because the cluster does not list the others.");
         }

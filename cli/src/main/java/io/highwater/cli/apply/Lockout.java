@@ -199,9 +199,9 @@ final class Lockout {
         boolean hasNodes = superUsers == null
                 || !superUsers.isEmpty()
                 || after.stream()
-                        .anyMatch(acl -> !hostsOf(acl.entry().principal(), CLUSTER_ACTION, after)
+                        .anyMatch(acl -> !hostsOf(acl.entry().principal(), CLUSTER_ACTION, after, false)
                                 .isEmpty());
-        if (allowsEveryone && before.isEmpty() && !hasNodes) {
+        if (mayAllowEveryone && before.isEmpty() && !hasNodes) {
             add.accept(new Risk(
                     Ownership.EVERYONE,
                     line,
@@ -210,20 +210,21 @@ final class Lockout {
     }
 
     private boolean isGrantedClusterAction(String principal) {
-        return !before.isEmpty() && !hostsOf(principal, CLUSTER_ACTION, before).isEmpty();
+        return !hostsOf(principal, CLUSTER_ACTION, before, false).isEmpty();
     }
 
     private boolean isSuperUser(String principal) {
         return superUsers != null && superUsers.contains(principal);
     }
 
+    /** A hidden setting may have allowed it, and may not allow it afterwards. */
     private boolean loses(String principal, AclOperation operation) {
-        Set<String> left = hostsOf(principal, operation, after);
-        return !left.contains("*") && !left.containsAll(hostsOf(principal, operation, before));
+        Set<String> left = hostsOf(principal, operation, after, allowsEveryone);
+        return !left.contains("*") && !left.containsAll(hostsOf(principal, operation, before, mayAllowEveryone));
     }
 
     /** From where these ACLs of the cluster allow it. A deny from any host counts for all. */
-    private Set<String> hostsOf(String principal, AclOperation operation, Set<AclBinding> acls) {
+    private static Set<String> hostsOf(String principal, AclOperation operation, Set<AclBinding> acls, boolean isOpenWithoutAcls) {
         List<AccessControlEntry> entries = acls.stream()
                 .map(AclBinding::entry)
                 .filter(entry -> (entry.principal().equals(principal)
@@ -233,7 +234,7 @@ final class Lockout {
         if (entries.stream().anyMatch(entry -> entry.permissionType() == AclPermissionType.DENY)) {
             return Set.of();
         }
-        return acls.isEmpty() && allowsEveryone
+        return acls.isEmpty() && isOpenWithoutAcls
                 ? Set.of("*")
                 : entries.stream().map(AccessControlEntry::host).collect(Collectors.toSet());
     }
