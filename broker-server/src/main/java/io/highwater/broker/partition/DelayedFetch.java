@@ -143,8 +143,8 @@ public final class DelayedFetch extends Deadlines.Deadline {
         }
     }
 
-    /** One of its partitions. The links belong to the {@link DelayedFetches} of that partition. */
-    final class Watched {
+    /** One of its partitions. */
+    private final class Watched extends DelayedFetches.Watcher {
         private final Partition partition;
         private final RoleView role;
         private final long fetchOffset;
@@ -154,14 +154,6 @@ public final class DelayedFetch extends Deadlines.Deadline {
         private final @Nullable AvailableBytes counter;
         private final AtomicBoolean awaitsReader = new AtomicBoolean();
         private volatile int countedBytes;
-
-        @Nullable
-        Watched previous;
-
-        @Nullable
-        Watched next;
-
-        boolean linked;
 
         Watched(
                 Partition partition,
@@ -180,14 +172,14 @@ public final class DelayedFetch extends Deadlines.Deadline {
         }
 
         boolean hasNewRole() {
-            RoleView now = partition.role();
-            return now.leaderEpoch() != role.leaderEpoch() || now.leaderId() != role.leaderId();
+            return partition.role().differsInLeader(role);
         }
 
         boolean hasNewWatermark() {
             return knownHighWatermark < Math.min(partition.highWatermark(), fetchOffset);
         }
 
+        @Override
         void check() {
             check(false);
         }
@@ -208,6 +200,7 @@ public final class DelayedFetch extends Deadlines.Deadline {
             check(true);
         }
 
+        @Override
         void wake() {
             answer(false);
         }

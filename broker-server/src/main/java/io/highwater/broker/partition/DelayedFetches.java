@@ -7,39 +7,52 @@ import org.jspecify.annotations.Nullable;
  * Without waiting fetches, {@link #onProgress} is one volatile read.
  */
 final class DelayedFetches {
-    private static final DelayedFetch.Watched[] NONE = {};
+    private static final Watcher[] NONE = {};
 
     private volatile int size;
-    private DelayedFetch.@Nullable Watched first;
+    private @Nullable Watcher first;
 
-    void add(DelayedFetch.Watched watched) {
+    /** One fetch's interest in the partition. Its links are guarded by the list. */
+    abstract static class Watcher {
+        private @Nullable Watcher previous;
+        private @Nullable Watcher next;
+        private boolean linked;
+
+        /** The partition may have changed. */
+        abstract void check();
+
+        /** Its role has changed. */
+        abstract void wake();
+    }
+
+    void add(Watcher watcher) {
         synchronized (this) {
-            watched.next = first;
+            watcher.next = first;
             if (first != null) {
-                first.previous = watched;
+                first.previous = watcher;
             }
-            first = watched;
-            watched.linked = true;
+            first = watcher;
+            watcher.linked = true;
             size++;
         }
     }
 
-    void remove(DelayedFetch.Watched watched) {
+    void remove(Watcher watcher) {
         synchronized (this) {
-            if (!watched.linked) {
+            if (!watcher.linked) {
                 return;
             }
-            watched.linked = false;
-            if (watched.previous == null) {
-                first = watched.next;
+            watcher.linked = false;
+            if (watcher.previous == null) {
+                first = watcher.next;
             } else {
-                watched.previous.next = watched.next;
+                watcher.previous.next = watcher.next;
             }
-            if (watched.next != null) {
-                watched.next.previous = watched.previous;
+            if (watcher.next != null) {
+                watcher.next.previous = watcher.previous;
             }
-            watched.next = null;
-            watched.previous = null;
+            watcher.next = null;
+            watcher.previous = null;
             size--;
         }
     }
@@ -50,16 +63,16 @@ final class DelayedFetches {
      */
     void onProgress() {
         if (size > 0) {
-            for (DelayedFetch.Watched watched : all()) {
-                watched.check();
+            for (Watcher watcher : all()) {
+                watcher.check();
             }
         }
     }
 
     /** The role of the partition has changed: wakes all fetches. Must be called without the partition's lock. */
     void wakeAll() {
-        for (DelayedFetch.Watched watched : all()) {
-            watched.wake();
+        for (Watcher watcher : all()) {
+            watcher.wake();
         }
     }
 
@@ -67,15 +80,15 @@ final class DelayedFetches {
         return size;
     }
 
-    private DelayedFetch.Watched[] all() {
+    private Watcher[] all() {
         synchronized (this) {
             if (size == 0) {
                 return NONE;
             }
-            DelayedFetch.Watched[] all = new DelayedFetch.Watched[size];
+            Watcher[] all = new Watcher[size];
             int at = 0;
-            for (DelayedFetch.Watched watched = first; watched != null; watched = watched.next) {
-                all[at++] = watched;
+            for (Watcher watcher = first; watcher != null; watcher = watcher.next) {
+                all[at++] = watcher;
             }
             return all;
         }

@@ -14,9 +14,8 @@ import java.util.List;
  * follower has something to learn, so no event has to remember to wake one. Looking at idle partitions only every few
  * seconds would make their followers seem silent for that long.
  *
- * <p>Consumers' partitions do not rest, because their rights and the choice of a replica are checked in each fetch. Nor
- * do those of a follower with a {@code replica.fetch.min.bytes} above 1. A topic's count of fetch requests leaves out
- * the fetches that have skipped it.
+ * <p>The partitions of a follower with a {@code replica.fetch.min.bytes} above 1 do not rest. A topic's count of fetch
+ * requests leaves out the fetches that have skipped it.
  */
 final class RestingFollowers {
     private final ReplicaRole role;

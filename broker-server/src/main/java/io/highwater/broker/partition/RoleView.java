@@ -16,4 +16,9 @@ public record RoleView(boolean leading, int leaderId, int leaderEpoch, long epoc
     public RoleView(boolean leading, int leaderId, int leaderEpoch, long epochStartOffset) {
         this(leading, leaderId, leaderEpoch, epochStartOffset, 0);
     }
+
+    /** Whether the other has another leader or leader epoch. */
+    boolean differsInLeader(RoleView other) {
+        return leaderEpoch != other.leaderEpoch || leaderId != other.leaderId;
+    }
 }

@@ -11,10 +11,17 @@ import org.apache.kafka.common.protocol.Errors;
 final class FetchCounts {
     private FetchCounts() {}
 
-    static void onParked(FetchParams fetch, int minBytes) {
+    static void onParked(FetchParams fetch, FetchRound round) {
+        if (fetch.isConsumer()) {
+            for (PartitionFetch one : round.partitions()) {
+                if (one.status() == PartitionFetch.Status.RESTING) { // the read after the wait skips it
+                    onAnswered(fetch, List.of(one));
+                }
+            }
+        }
         fetch.services().waits().fetch().parked();
         int maxWaitMs = fetch.body().maxWaitMs();
-        if (maxWaitMs > ReaderWatch.LONG_FETCH_MS && minBytes > 1 && fetch.isConsumer()) {
+        if (maxWaitMs > ReaderWatch.LONG_FETCH_MS && round.minBytes() > 1 && fetch.isConsumer()) {
             fetch.services().traffic().readers().onLongFetch(fetch.clientId(), maxWaitMs);
         }
     }

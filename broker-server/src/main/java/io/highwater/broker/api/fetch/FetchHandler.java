@@ -110,16 +110,15 @@ public final class FetchHandler implements ApiHandler<FetchRequestData> {
             return Future.failedFuture(refusal);
         }
         sessions.touch(session);
-        int replicaId = FetchRequest.replicaId(body);
-        session.onFetch(replicaId, body.replicaState().replicaEpoch(), sessions.nowMs());
         FetchParams fetch = new FetchParams(services, request, body);
+        session.onFetch(fetch, sessions.nowMs());
         if (fetch.isFollower()) {
-            followers.watch(session, replicaId, request.client());
+            followers.watch(session, fetch.replicaId(), request.client());
         }
         return new FetchOperation(
                         fetch,
                         session.wanted(),
-                        fetch.isFollower() ? session : null,
+                        fetch.maySkipIdle() ? session : null,
                         answered -> answered.news(session))
                 .start();
     }

@@ -22,7 +22,7 @@ final class FetchOperation {
     private final FetchServices services;
     private final ApiRequest request;
     private final List<RequestedPartition> wanted;
-    private final @Nullable FetchSession followerSession;
+    private final @Nullable FetchSession session;
     private final Function<FetchAnswer, FetchResponseData> toResponse;
     private final Executor loop;
     private final Promise<@Nullable ApiMessage> response = Promise.promise();
@@ -33,22 +33,20 @@ final class FetchOperation {
     /** Null until a consumer wants records that are in tiered storage. */
     private @Nullable RemoteReads remote;
 
-    /** @param followerSession if given, its idle partitions rest, and {@code wanted} are the others */
+    /** @param session if given, its idle partitions rest, and {@code wanted} are the others */
     FetchOperation(
             FetchParams fetch,
             List<RequestedPartition> wanted,
-            @Nullable FetchSession followerSession,
+            @Nullable FetchSession session,
             Function<FetchAnswer, FetchResponseData> toResponse) {
         this.fetch = fetch;
         this.services = fetch.services();
         this.request = fetch.request();
         this.wanted = wanted;
-        this.followerSession = followerSession;
+        this.session = session;
         this.toResponse = toResponse;
         this.loop = services.here().get();
-        boolean hasPlugins =
-                request.authorizer().mayWait() || (services.readReplicas().mayWait() && fetch.mayReadFromFollower());
-        this.plugins = hasPlugins ? new PluginDecisions(services, request, wanted) : null;
+        this.plugins = fetch.hasPlugins() ? new PluginDecisions(services, request, wanted) : null;
     }
 
     Future<@Nullable ApiMessage> start() {
@@ -76,7 +74,7 @@ final class FetchOperation {
         FetchRound round = null;
         try {
             List<RequestedPartition> partitions =
-                    hasWaited && followerSession != null ? followerSession.wanted() : wanted;
+                    hasWaited && session != null ? session.wanted() : wanted;
             round = new FetchRound(fetch, partitions, plugins, this::remote, hasWaited);
             readPartitions(round);
         } catch (RuntimeException | InternalError e) {
@@ -95,13 +93,12 @@ final class FetchOperation {
     }
 
     private void respondOrWait(FetchRound round) {
-        // A rest ends with the first new record, so it does not suit a follower that waits for more.
-        if (followerSession != null && !round.hasWaited() && round.minBytes() <= 1) {
+        if (session != null && !round.hasWaited()) {
             for (PartitionFetch one : round.partitions()) {
-                one.restIfIdle(followerSession);
+                one.restIfIdle(session);
             }
         }
-        boolean hasSkipped = followerSession != null && followerSession.hasSkipped();
+        boolean hasSkipped = session != null && session.hasSkipped();
         if (FetchDecision.of(round.facts(hasSkipped)) == FetchDecision.WAIT) {
             round.release();
             park(round);
@@ -113,7 +110,7 @@ final class FetchOperation {
     private void park(FetchRound round) {
         List<PartitionFetch> partitions = round.partitions();
         boolean awaitsStore = round.awaitsStore();
-        FetchCounts.onParked(fetch, round.minBytes());
+        FetchCounts.onParked(fetch, round);
         DelayedFetch delayed = new DelayedFetch(partitions.size(), round.minBytes(), services.deadlines(), expired -> {
             FetchCounts.onWoken(fetch, expired);
             loop.execute(() -> beginRound(true));
@@ -127,8 +124,8 @@ final class FetchOperation {
         if (awaitsStore) {
             remote().whenAnyHasRecords(delayed::wake);
         }
-        if (followerSession != null) {
-            followerSession.whenWoken(delayed::wake);
+        if (session != null) {
+            session.whenWoken(delayed::wake);
         }
         partitions.forEach(one -> one.wakeAfterMove(delayed));
         request.whenAbandoned().accept(delayed::wake);

@@ -27,6 +27,20 @@ record FetchParams(FetchServices services, ApiRequest request, FetchRequestData 
         return isConsumer() && request.version() >= FOLLOWER_READS_FROM;
     }
 
+    /** Whether an authorizer or a selector of replicas must be asked on other threads. */
+    boolean hasPlugins() {
+        return request.authorizer().mayWait() || (services.readReplicas().mayWait() && mayReadFromFollower());
+    }
+
+    /** A rest ends with the first new record, so it suits no reader that waits for more, or may be sent elsewhere. */
+    boolean maySkipIdle() {
+        return body.minBytes() <= 1
+                && (isFollower()
+                        || (isConsumer()
+                                && !hasPlugins()
+                                && (body.rackId().isEmpty() || !services.readReplicas().mayChooseFollowers())));
+    }
+
     boolean isLeaderOnly() {
         return isFollower() || (isConsumer() && !mayReadFromFollower());
     }

@@ -1,4 +1,6 @@
 package io.highwater.broker.api.fetch;
+import io.highwater.broker.partition.Isolation;
+import java.util.Objects;
 
 import io.highwater.broker.api.Client;
 import io.highwater.broker.partition.FetchOutcome;
@@ -23,11 +25,14 @@ import org.jspecify.annotations.Nullable;
  * The partitions that a reader fetches again and again, so that a request only contains changes. Used by one reader, on
  * several threads. Guarded by itself.
  *
- * <p>The idle partitions of a follower rest: its fetches skip them, until it asks anew for one or the partition wakes it.
+ * <p>Idle partitions rest: fetches skip them, until the reader asks anew for one or the partition wakes it.
  */
 final class FetchSession {
     /** So many characters of a topic name, which an entry can hold twice, need the heap of one partition. */
     private static final int NAME_CHARS_PER_PARTITION = 50;
+
+    /** Nothing wakes a consumer that has lost a right, or is watched by {@code why}. So its rests end this often. */
+    static final long CONSUMER_REST_MS = 1_000;
 
     private static final Comparator<SessionPartition> BY_PLACE = Comparator.comparingLong(SessionPartition::place);
 
@@ -43,10 +48,10 @@ final class FetchSession {
     /** A partition that has returned records gets the last place, so that all have their turn. A rest keeps its place. */
     private long lastPlace;
 
-    /** The broker and its epoch, as the last fetch named them. */
-    private int replicaId;
+    /** That of the last fetch; null if it let nothing rest. */
+    private @Nullable Reader reader;
 
-    private long brokerEpoch;
+    private boolean isClosed;
     private volatile long lastFetchMs;
 
     /** Whether a partition has woken since {@link #wanted}. */
@@ -73,6 +78,13 @@ final class FetchSession {
 
     private int nextEpoch = FetchMetadata.nextEpoch(FetchMetadata.INITIAL_EPOCH);
 
+    /**
+     * What all fetches that skip a partition have in common.
+     *
+     * @param term a follower's broker epoch, or the number of a consumer's {@link #CONSUMER_REST_MS}
+     */
+    private record Reader(int replicaId, Isolation isolation, long term) {}
+
     /** One rest of a partition. */
     private final class Rest implements RestingFetch {
         private static final long NOT_ENDED = Long.MAX_VALUE;
@@ -82,6 +94,8 @@ final class FetchSession {
         /** The time of the last fetch that has skipped it. */
         private volatile long endMs = NOT_ENDED;
 
+        private @Nullable Runnable onEnded;
+
         Rest(SessionPartition partition) {
             this.partition = partition;
         }
@@ -89,6 +103,17 @@ final class FetchSession {
         @Override
         public long lastFetchMs() {
             return Math.min(lastFetchMs, endMs);
+        }
+
+        @Override
+        public void whenEnded(Runnable task) {
+            synchronized (FetchSession.this) {
+                if (endMs == NOT_ENDED) {
+                    onEnded = task;
+                } else {
+                    task.run();
+                }
+            }
         }
 
         @Override
@@ -144,14 +169,26 @@ final class FetchSession {
         return Errors.NONE;
     }
 
-    /** An incremental fetch counts for the partitions that rest, if it is from the same reader as before. */
-    synchronized void onFetch(int ofReplica, long withBrokerEpoch, long nowMs) {
-        if (ofReplica != replicaId || withBrokerEpoch != brokerEpoch) {
+    /** An incremental fetch counts for the partitions that rest, if it is like the one before. */
+    synchronized void onFetch(FetchParams fetch, long nowMs) {
+        // The id keeps the sessions from reading all their partitions at the same moment.
+        long term = fetch.isFollower() ? fetch.body().replicaState().replicaEpoch() : (nowMs + id) / CONSUMER_REST_MS;
+        Reader now = fetch.maySkipIdle() ? new Reader(fetch.replicaId(), fetch.isolation(), term) : null;
+        if (!Objects.equals(now, reader)) {
             List.copyOf(resting.keySet()).forEach(this::endRest);
-            replicaId = ofReplica;
-            brokerEpoch = withBrokerEpoch;
+            reader = now;
         }
         lastFetchMs = nowMs;
+    }
+
+    /** Lets the partitions forget it. A fetch that still waits for them is answered. */
+    void close() {
+        List<Rest> rests;
+        synchronized (this) {
+            isClosed = true;
+            rests = List.copyOf(resting.values());
+        }
+        rests.forEach(Rest::wake);
     }
 
     /**
@@ -172,6 +209,7 @@ final class FetchSession {
         RequestedPartition.Key key = asked.key();
         SessionPartition partition = partitions.get(key);
         if (partition == null
+                || isClosed
                 || !partition.wanted().equals(asked)
                 || !partition.knows(read.highWatermark(), read.logStartOffset())) {
             return null;
@@ -187,6 +225,9 @@ final class FetchSession {
         if (rest != null) {
             rest.endMs = lastFetchMs;
             partitions.put(key, rest.partition);
+            if (rest.onEnded != null) {
+                rest.onEnded.run();
+            }
         }
     }
 

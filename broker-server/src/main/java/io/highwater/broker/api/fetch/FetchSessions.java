@@ -153,6 +153,7 @@ public final class FetchSessions {
             old.remove(slot);
             ofConsumers.remove(slot);
             slot.session.listWhileUnreadable(null);
+            slot.session.close();
             memory.release(PARTITION_BYTES * slot.weight);
         }
     }

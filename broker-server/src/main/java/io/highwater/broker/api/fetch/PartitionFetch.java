@@ -1,4 +1,5 @@
 package io.highwater.broker.api.fetch;
+import io.highwater.broker.partition.RestingConsumer;
 
 import io.highwater.broker.partition.DelayedFetch;
 import io.highwater.broker.partition.FetchOutcome;
@@ -21,7 +22,7 @@ final class PartitionFetch {
         READ,
         /** An error until a repair. It waits, because Java's consumer would ask again without a pause. */
         CORRUPT,
-        /** The follower has all, and its session skips the partition until that changes. */
+        /** The reader has all, and its session skips the partition until that changes. */
         RESTING,
         /** The follower is out of sync, and has used up its quota. */
         THROTTLED,
@@ -82,16 +83,21 @@ final class PartitionFetch {
         ownsRecords = true;
     }
 
-    /** Lets the session skip the partition, if the follower has all of it. */
+    /** Lets the session skip the partition, if the reader has all of it from the leader. */
     void restIfIdle(FetchSession session) {
         Partition partition = lookup.partition();
+        RoleView before = role;
         FetchOutcome read = outcome();
         if (partition != null
+                && before != null
+                && before.leading()
                 && read.isAtEnd(wanted.fetchOffset())
                 && session.rest(
                         wanted,
                         read,
-                        rest -> partition.leaderSide().rest(follower(), wanted.currentLeaderEpoch(), read, rest))) {
+                        rest -> fetch.isFollower()
+                                ? partition.leaderSide().rest(follower(), wanted.currentLeaderEpoch(), read, rest)
+                                : RestingConsumer.rest(partition, before, read, fetch.isolation(), rest))) {
             result = new Result(Status.RESTING, read);
         }
     }

@@ -1,4 +1,7 @@
 package io.highwater.broker.api.fetch;
+import io.highwater.broker.partition.WaitingFetches;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.FetchRequest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -52,7 +55,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A leader whose followers' partitions rest is compared with one that reads all of them in each fetch. */
+/** A leader whose readers' partitions rest is compared with one that reads all of them in each fetch. */
 class RestingFetchesTest {
     private static final int PARTITIONS = 2;
     private static final int WAIT_MS = 500;
@@ -77,7 +80,7 @@ class RestingFetchesTest {
     Path directory;
 
     @Test
-    void afterAnyThreeEventsFollowersAndLeaderKnowTheSame() throws Exception {
+    void afterAnyThreeEventsReadersAndLeaderKnowTheSame() throws Exception {
         Random pauses = new Random(1);
         try (Leader resting = new Leader(directory.resolve("a"), 1);
                 Leader reading = new Leader(directory.resolve("b"), 2)) {
@@ -95,7 +98,7 @@ class RestingFetchesTest {
                 }
                 assertThat(resting.calmDown()).as("after %s", events).isEqualTo(reading.calmDown());
                 assertThat(resting.partitionsToRead()).as("after %s", events).isZero();
-                assertThat(reading.partitionsToRead()).isEqualTo(2 * PARTITIONS);
+                assertThat(reading.partitionsToRead()).isEqualTo(3 * PARTITIONS);
             }
         }
     }
@@ -127,6 +130,48 @@ class RestingFetchesTest {
         }
     }
 
+    @Test
+    void aConsumerIsAnsweredByTheCommitAndNotByTheWrite() throws Exception {
+        try (Leader leader = new Leader(directory, 1)) {
+            var unused = leader.calmDown();
+            Future<@Nullable ApiMessage> response = leader.consumer().fetch();
+
+            leader.write();
+            assertThat(response.isComplete()).isFalse();
+            leader.change(1, 0, List.of(1));
+
+            assertThat(response.isComplete()).isTrue();
+            assertThat(leader.consumer().take(response)).singleElement().asString().contains("has records");
+        }
+    }
+
+    @Test
+    void aConsumerLearnsThatItHasLostItsRightToIdlePartitions() throws Exception {
+        try (Leader leader = new Leader(directory, 1)) {
+            var unused = leader.calmDown();
+            leader.consumer().mayRead = false;
+            leader.node.clock.advance(FetchSession.CONSUMER_REST_MS);
+
+            assertThat(leader.consumer().take(leader.consumer().fetch()))
+                    .hasSize(PARTITIONS)
+                    .allMatch(told -> told.contains("error " + Errors.TOPIC_AUTHORIZATION_FAILED.code()));
+        }
+    }
+
+    @Test
+    void theEndOfASessionAnswersItsFetchAndLeavesNothingAtThePartitions() throws Exception {
+        try (Leader leader = new Leader(directory, 1)) {
+            var unused = leader.calmDown();
+            Future<@Nullable ApiMessage> response = leader.consumer().fetch();
+            assertThat(WaitingFetches.at(leader.partition(0))).isOne();
+
+            leader.sessions.close(leader.consumer().sessionId);
+
+            assertThat(response.isComplete()).isTrue();
+            assertThat(WaitingFetches.at(leader.partition(0))).isZero();
+        }
+    }
+
     private static List<List<String>> triples() {
         List<List<String>> all = new ArrayList<>();
         for (String first : EVENTS.keySet()) {
@@ -137,7 +182,7 @@ class RestingFetchesTest {
         return all;
     }
 
-    /** Broker 1, followed by 2 and 3. The events concern partition 0. */
+    /** Broker 1, followed by 2 and 3, and read by a consumer. The events concern partition 0. */
     private static final class Leader implements AutoCloseable {
         final TestNode node;
         private final TopicView topic;
@@ -175,7 +220,7 @@ class RestingFetchesTest {
                     new Metrics(1, TestMetrics.USUAL).waits(),
                     () -> Runnable::run);
             handler = new FetchHandler(services, sessions, new FollowerLinks());
-            followers = List.of(new Follower(2), new Follower(3));
+            followers = List.of(new Follower(2), new Follower(3), new Follower(FetchRequest.CONSUMER_REPLICA_ID));
             node.change(view(1, List.of(1, 2, 3)));
             change(1, 1, List.of(1, 2, 3));
         }
@@ -223,6 +268,10 @@ class RestingFetchesTest {
 
         Follower third() {
             return followers.get(1);
+        }
+
+        Follower consumer() {
+            return followers.get(2);
         }
 
         LeaderSide side() {
@@ -280,6 +329,7 @@ class RestingFetchesTest {
             final int id;
             boolean isPaused;
             boolean leavesOut;
+            boolean mayRead = true;
             private final List<FetchPartition> positions = new ArrayList<>();
             private final Map<Integer, FetchPartition> sent = new TreeMap<>();
             private Promise<Void> connection = Promise.promise();
@@ -290,13 +340,12 @@ class RestingFetchesTest {
 
             Follower(int id) {
                 this.id = id;
-                register();
                 for (int index = 0; index < PARTITIONS; index++) {
-                    positions.add(new FetchPartition()
-                            .setPartition(index)
-                            .setLogStartOffset(0)
-                            .setHighWatermark(0)
-                            .setPartitionMaxBytes(1 << 20));
+                    positions.add(new FetchPartition().setPartition(index).setPartitionMaxBytes(1 << 20));
+                }
+                if (id > 0) {
+                    register();
+                    positions.forEach(each -> each.setLogStartOffset(0).setHighWatermark(0));
                 }
             }
 
@@ -331,7 +380,7 @@ class RestingFetchesTest {
                     }
                 }
                 String name = id + "-" + connections;
-                return handler.handle(Requests.request(ApiKeys.FETCH, 18, request, name, connection.future()), request);
+                return handler.handle(mayRead ? Requests.request(ApiKeys.FETCH, 18, request, name, connection.future()) : Requests.request(ApiKeys.FETCH, 18, request, Requests.allowing(any -> false)), request);
             }
 
             List<String> take(Future<@Nullable ApiMessage> response) {
@@ -347,13 +396,13 @@ class RestingFetchesTest {
                 FetchPartition position = positions.get(data.partitionIndex());
                 int batches =
                         FetchResponse.recordsSize(data) / Batches.of(0, "a").sizeInBytes();
-                if (data.errorCode() == 0) {
-                    position.setFetchOffset(position.fetchOffset() + batches)
-                            .setHighWatermark(Math.min(data.highWatermark(), position.fetchOffset()))
+                position.setFetchOffset(Math.max(position.fetchOffset() + batches, id > 0 ? 0 : partition(data.partitionIndex()).logStartOffset()));
+                if (data.errorCode() == 0 && id > 0) {
+                    position.setHighWatermark(Math.min(data.highWatermark(), position.fetchOffset()))
                             .setLogStartOffset(Math.min(data.logStartOffset(), position.fetchOffset()));
                 }
-                return id + (batches > 0 ? " has records" : " has none") + ", error " + data.errorCode() + ": "
-                        + position;
+                return id + (batches > 0 ? " has records" : " has none") + ", error " + data.errorCode() + ", from "
+                        + data.logStartOffset() + " to " + data.highWatermark() + ": " + position;
             }
         }
     }
