@@ -111,7 +111,12 @@ public final class BenchmarkMain {
             if (section.name().equals(BusyDiskSections.SLOW_SYNCS) && against == null) {
                 theirs = BusyDiskSections.withoutWriteBack(highwater);
             }
-            SectionRunner runner = runner(section.name(), section.needsDisk() ? disk : place, logs, theirs, highwater);
+            Product ours = highwater;
+            if (section.name().equals(LightSections.THREE_NODES)) {
+                theirs = theirs.asOnLaptop();
+                ours = ours.asOnLaptop();
+            }
+            SectionRunner runner = runner(section.name(), section.needsDisk() ? disk : place, logs, theirs, ours);
             attempt(
                     section.name(),
                     options.command(section),

@@ -14,11 +14,12 @@ import java.util.List;
  * @param length the factor for times
  */
 record LightSections(double length) {
-    static final List<String> NAMES = List.of("light", "idle-node");
+    static final String THREE_NODES = "light";
+    static final List<String> NAMES = List.of(THREE_NODES, "idle-node");
 
     Section threeNodes() {
         return new Section(
-                NAMES.get(0),
+                THREE_NODES,
                 3,
                 false,
                 false,

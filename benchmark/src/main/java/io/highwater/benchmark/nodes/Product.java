@@ -39,6 +39,12 @@ public record Product(String name, List<String> format, List<String> start) {
         return new Product(newName, format, command);
     }
 
+    /** With the compiler's limits of {@code highwater cluster}, which a node with a settings file does not have. */
+    public Product asOnLaptop() {
+        Path options = Path.of(start.getFirst()).resolveSibling("jvm.options"); // since 0.11
+        return Files.exists(options) ? after(List.of("env", "KAFKA_JVM_PERFORMANCE_OPTS=@" + options)) : this;
+    }
+
     /** The words before its start command that set the max heap. */
     List<String> heapOf(int mebibytes) {
         String size = mebibytes + "m";
