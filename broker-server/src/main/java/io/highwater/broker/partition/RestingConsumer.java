@@ -7,7 +7,8 @@ package io.highwater.broker.partition;
 public final class RestingConsumer extends DelayedFetches.Watcher {
     private final Partition partition;
     private final RoleView role;
-    private final FetchOutcome told;
+    private final long offset;
+    private final long logStartOffset;
     private final Isolation isolation;
     private final RestingFetch fetch;
 
@@ -15,7 +16,8 @@ public final class RestingConsumer extends DelayedFetches.Watcher {
             Partition partition, RoleView role, FetchOutcome told, Isolation isolation, RestingFetch fetch) {
         this.partition = partition;
         this.role = role;
-        this.told = told;
+        this.offset = told.highWatermark();
+        this.logStartOffset = told.logStartOffset();
         this.isolation = isolation;
         this.fetch = fetch;
     }
@@ -49,7 +51,7 @@ public final class RestingConsumer extends DelayedFetches.Watcher {
 
     private boolean hasNews() {
         return partition.role().differsInLeader(role)
-                || partition.logStartOffset() != told.logStartOffset()
-                || partition.reads().availableBytes(told.highWatermark(), isolation, 1, null, false) > 0;
+                || partition.logStartOffset() != logStartOffset
+                || partition.reads().availableBytes(offset, isolation, 1, null, false) > 0;
     }
 }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The rights that a client needs to fetch: followers CLUSTER_ACTION, consumers READ on each topic. Consumers are
- * checked at each fetch and not once for a session, because their rights can change.
+ * checked for each partition that a fetch reads, and not once for a session, because their rights can change.
  */
 public final class FetchAccess implements AccessRule<FetchRequestData> {
     private static final int TOPIC_IDS_FROM = 13;

@@ -5,6 +5,7 @@ import io.highwater.broker.inspection.journal.ReaderWatch;
 import io.highwater.broker.partition.FetchOutcome;
 import io.highwater.broker.partition.Partition;
 import java.util.List;
+import java.util.Objects;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Counts a fetch in the metrics, the replication quota, and the journal of readers. Hot. */
@@ -12,10 +13,10 @@ final class FetchCounts {
     private FetchCounts() {}
 
     static void onParked(FetchParams fetch, FetchRound round) {
-        if (fetch.isConsumer()) {
+        if (isWatched(fetch)) {
             for (PartitionFetch one : round.partitions()) {
-                if (one.status() == PartitionFetch.Status.RESTING) { // the read after the wait skips it
-                    onAnswered(fetch, List.of(one));
+                if (one.status() == PartitionFetch.Status.RESTING) { // the read after the wait may skip it
+                    tellWatch(fetch, one);
                 }
             }
         }
@@ -34,24 +35,33 @@ final class FetchCounts {
     }
 
     static void onAnswered(FetchParams fetch, List<PartitionFetch> partitions) {
-        ReaderWatch readers = fetch.services().traffic().readers();
-        boolean isWatched = fetch.isConsumer() && readers.isActive();
+        boolean isWatched = isWatched(fetch);
         for (PartitionFetch one : partitions) {
             Partition partition = one.lookup().partition();
             if (partition == null) {
                 continue;
             }
-            long offset = one.wanted().fetchOffset();
             if (isWatched) {
-                readers.onFetch(
-                        partition.topicPartition(),
+                tellWatch(fetch, one);
+            }
+            count(fetch, partition, one.wanted().fetchOffset(), one.outcome());
+        }
+    }
+
+    private static boolean isWatched(FetchParams fetch) {
+        return fetch.isConsumer() && fetch.services().traffic().readers().isActive();
+    }
+
+    private static void tellWatch(FetchParams fetch, PartitionFetch one) {
+        fetch.services()
+                .traffic()
+                .readers()
+                .onFetch(
+                        Objects.requireNonNull(one.lookup().partition()).topicPartition(),
                         fetch.request().client().address(),
                         fetch.clientId(),
-                        offset,
+                        one.wanted().fetchOffset(),
                         !one.outcome().slice().isEmpty());
-            }
-            count(fetch, partition, offset, one.outcome());
-        }
     }
 
     private static void count(FetchParams fetch, Partition partition, long offset, FetchOutcome outcome) {

@@ -73,8 +73,7 @@ final class FetchOperation {
     private void beginRound(boolean hasWaited) {
         FetchRound round = null;
         try {
-            List<RequestedPartition> partitions =
-                    hasWaited && session != null ? session.wanted() : wanted;
+            List<RequestedPartition> partitions = hasWaited && session != null ? session.wanted() : wanted;
             round = new FetchRound(fetch, partitions, plugins, this::remote, hasWaited);
             readPartitions(round);
         } catch (RuntimeException | InternalError e) {

@@ -38,7 +38,8 @@ record FetchParams(FetchServices services, ApiRequest request, FetchRequestData 
                 && (isFollower()
                         || (isConsumer()
                                 && !hasPlugins()
-                                && (body.rackId().isEmpty() || !services.readReplicas().mayChooseFollowers())));
+                                && (body.rackId().isEmpty()
+                                        || !services.readReplicas().mayChooseFollowers())));
     }
 
     boolean isLeaderOnly() {

@@ -1,9 +1,8 @@
 package io.highwater.broker.api.fetch;
-import io.highwater.broker.partition.Isolation;
-import java.util.Objects;
 
 import io.highwater.broker.api.Client;
 import io.highwater.broker.partition.FetchOutcome;
+import io.highwater.broker.partition.Isolation;
 import io.highwater.broker.partition.RestingFetch;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -11,6 +10,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;

@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
 public final class FetchSessions {
     static final long MIN_LIFE_MS = 120_000;
 
-    /** For each unit of {@link FetchSession#weight}, which is about a partition. */
-    static final int PARTITION_BYTES = 200;
+    /** For each unit of {@link FetchSession#weight}, which is about a partition that rests. */
+    static final int PARTITION_BYTES = 300;
 
     private static final Comparator<Slot> BY_WORTH = Comparator.<Slot, Boolean>comparing(slot -> slot.privileged)
             .thenComparingInt(slot -> slot.size)

@@ -1,11 +1,11 @@
 package io.highwater.broker.api.fetch;
-import io.highwater.broker.partition.RestingConsumer;
 
 import io.highwater.broker.partition.DelayedFetch;
 import io.highwater.broker.partition.FetchOutcome;
 import io.highwater.broker.partition.FetchSpec;
 import io.highwater.broker.partition.Isolation;
 import io.highwater.broker.partition.Partition;
+import io.highwater.broker.partition.RestingConsumer;
 import io.highwater.broker.partition.RoleView;
 import io.highwater.broker.replicas.MovePauses;
 import io.highwater.broker.replicas.PartitionLookup;
@@ -198,8 +198,8 @@ final class PartitionFetch {
             return refused(FetchOutcome.refused(Errors.NOT_LEADER_OR_FOLLOWER));
         }
         if (local.isRemote() && !fetch.isFollower()) {
-            FetchOutcome remote = round.remote().read(position, partition.remote(), spec);
-            return new Result(round.remote().isWaiting(position) ? Status.AWAITS_STORE : Status.READ, remote);
+            FetchOutcome remote = round.remote().read(wanted, partition.remote(), spec);
+            return new Result(round.remote().isWaiting(wanted) ? Status.AWAITS_STORE : Status.READ, remote);
         }
         if (local.diverging() != null) {
             return new Result(Status.DIVERGING, local);

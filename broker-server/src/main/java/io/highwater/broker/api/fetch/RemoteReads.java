@@ -11,35 +11,35 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** The reads of one fetch from tiered storage, by the position of their partition in it. One thread at a time. */
+/** The reads of one fetch from tiered storage. One thread at a time. */
 final class RemoteReads {
     /** Each holds a range of up to a few megabytes. The other partitions get their turn in the next fetch. */
     static final int MAX_PARTITIONS = 16;
 
-    private final Map<Integer, RemoteRead> reads = new HashMap<>();
+    private final Map<RequestedPartition, RemoteRead> reads = new HashMap<>();
 
     /** Those that have a range, or may get one. */
     private final List<RemoteRead> holding = new ArrayList<>();
 
     /** Those that had no records at their last {@link #read}. */
-    private final Set<Integer> waiting = new HashSet<>();
+    private final Set<RequestedPartition> waiting = new HashSet<>();
 
     private int maxWaitMs;
 
     /** What there is by now; the first call begins the read. */
-    FetchOutcome read(int at, RemotePart partition, FetchSpec spec) {
-        RemoteRead read = reads.get(at);
+    FetchOutcome read(RequestedPartition wanted, RemotePart partition, FetchSpec spec) {
+        RemoteRead read = reads.get(wanted);
         if (read == null && (spec.maxBytes() > 0 || spec.minOneBatch()) && hasRoom()) {
             read = partition.read(spec, !holding.isEmpty());
-            reads.put(at, read);
+            reads.put(wanted, read);
             holding.add(read);
         } else if (read == null) {
             read = partition.skip(spec);
         }
         if (read.hasRecords()) {
-            waiting.remove(at);
+            waiting.remove(wanted);
         } else {
-            waiting.add(at);
+            waiting.add(wanted);
         }
         maxWaitMs = partition.maxWaitMs();
         return read.outcome(spec);
@@ -56,8 +56,8 @@ final class RemoteReads {
         reads.values().forEach(RemoteRead::close);
     }
 
-    boolean isWaiting(int at) {
-        return waiting.contains(at);
+    boolean isWaiting(RequestedPartition wanted) {
+        return waiting.contains(wanted);
     }
 
     int maxWaitMs() {
@@ -66,8 +66,8 @@ final class RemoteReads {
 
     /** One is enough for a response: the next fetch finds the others in the cache. */
     void whenAnyHasRecords(Runnable wake) {
-        reads.forEach((at, read) -> {
-            if (waiting.contains(at)) {
+        reads.forEach((wanted, read) -> {
+            if (waiting.contains(wanted)) {
                 read.whenHasRecords(wake);
             }
         });

@@ -53,6 +53,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Fetches of records that are only in the store, which the test plays. */
 class RemoteFetchTest {
@@ -199,6 +200,27 @@ class RemoteFetchTest {
         var response = fetch(request(PARTITIONS).setMaxBytes(3 * OLD.sizeInBytes() - 1));
 
         assertThat(sizes(response)).filteredOn(size -> size > 0).containsExactly(OLD.sizeInBytes(), OLD.sizeInBytes());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void eachPartitionGetsItsOwnReadWhileAnotherBeginsToRest(int delivered) throws Exception {
+        moveToStore(1, batch());
+        moveToStore(2, batch());
+        int sessionId = fetch(request(1).setSessionEpoch(0).setMaxWaitMs(0))
+                .await(1, TimeUnit.MINUTES)
+                .sessionId();
+        var answer = fetch(request(3).setSessionId(sessionId).setSessionEpoch(1));
+
+        reads.get(delivered - 1).deliver();
+
+        FetchResponseData response = answer.await(1, TimeUnit.MINUTES);
+        assertThat(response.responses().get(0).partitions())
+                .filteredOn(each -> each.records().sizeInBytes() > 0)
+                .extracting(PartitionData::partitionIndex)
+                .containsExactly(delivered);
+        assertThat(reads).hasSize(2);
+        LeasedRecords.releaseAll(response);
     }
 
     private MemoryRecords batch() {

@@ -1,7 +1,4 @@
 package io.highwater.broker.api.fetch;
-import io.highwater.broker.partition.WaitingFetches;
-import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.requests.FetchRequest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -16,6 +13,7 @@ import io.highwater.broker.metrics.TrafficMetrics;
 import io.highwater.broker.partition.Batches;
 import io.highwater.broker.partition.LeaderSide;
 import io.highwater.broker.partition.Partition;
+import io.highwater.broker.partition.WaitingFetches;
 import io.highwater.broker.replicas.TestNode;
 import io.highwater.controlplane.PartitionView;
 import io.highwater.controlplane.TopicView;
@@ -48,6 +46,8 @@ import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -141,7 +141,10 @@ class RestingFetchesTest {
             leader.change(1, 0, List.of(1));
 
             assertThat(response.isComplete()).isTrue();
-            assertThat(leader.consumer().take(response)).singleElement().asString().contains("has records");
+            assertThat(leader.consumer().take(response))
+                    .singleElement()
+                    .asString()
+                    .contains("has records");
         }
     }
 
@@ -380,7 +383,11 @@ class RestingFetchesTest {
                     }
                 }
                 String name = id + "-" + connections;
-                return handler.handle(mayRead ? Requests.request(ApiKeys.FETCH, 18, request, name, connection.future()) : Requests.request(ApiKeys.FETCH, 18, request, Requests.allowing(any -> false)), request);
+                return handler.handle(
+                        mayRead
+                                ? Requests.request(ApiKeys.FETCH, 18, request, name, connection.future())
+                                : Requests.request(ApiKeys.FETCH, 18, request, Requests.allowing(any -> false)),
+                        request);
             }
 
             List<String> take(Future<@Nullable ApiMessage> response) {
@@ -396,7 +403,9 @@ class RestingFetchesTest {
                 FetchPartition position = positions.get(data.partitionIndex());
                 int batches =
                         FetchResponse.recordsSize(data) / Batches.of(0, "a").sizeInBytes();
-                position.setFetchOffset(Math.max(position.fetchOffset() + batches, id > 0 ? 0 : partition(data.partitionIndex()).logStartOffset()));
+                position.setFetchOffset(Math.max(
+                        position.fetchOffset() + batches,
+                        id > 0 ? 0 : partition(data.partitionIndex()).logStartOffset()));
                 if (data.errorCode() == 0 && id > 0) {
                     position.setHighWatermark(Math.min(data.highWatermark(), position.fetchOffset()))
                             .setLogStartOffset(Math.min(data.logStartOffset(), position.fetchOffset()));
