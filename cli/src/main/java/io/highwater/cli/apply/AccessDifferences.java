@@ -65,7 +65,9 @@ public final class AccessDifferences {
         if (presentUsers != null) {
             compareUsers(presentUsers.keySet());
         } else if (presentAcls != null
-                && (file.owned().whole() != null || !file.users().isEmpty() || !file.owned().revoked().isEmpty())) {
+                && (file.owned().whole() != null
+                        || !file.users().isEmpty()
+                        || !file.owned().revoked().isEmpty())) {
             firstLine(file.users()).ifPresent(line -> mistakes.add(line, "the cluster does not show its users"));
         }
     }

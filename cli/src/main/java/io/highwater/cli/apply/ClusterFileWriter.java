@@ -33,15 +33,17 @@ final class ClusterFileWriter {
 
     private ClusterFileWriter() {}
 
-    /** @param cluster with its ACLs, quotas and users */
+    /** @param cluster with its ACLs and quotas. Without its users, the file does not claim to be the whole cluster */
     static String write(Contents cluster, SortedMap<String, String> defaults) {
         SortedMap<String, Contents.Topic> topics = cluster.topics();
         Set<AclBinding> acls = Objects.requireNonNull(cluster.acls());
         var quotas = Objects.requireNonNull(cluster.quotas());
-        Set<String> users =
-                new TreeSet<>(Objects.requireNonNull(cluster.users()).keySet());
+        Set<String> users = new TreeSet<>(Objects.requireNonNullElse(cluster.users(), Map.<String, Integer>of())
+                .keySet());
         StringBuilder text = new StringBuilder(BEGIN + " The line \"" + END + "\" shows that the file is whole.\n");
-        text.append("cluster:\n  whole: true # remove this if you keep only a part of the file\n");
+        if (cluster.users() != null) {
+            text.append("cluster:\n  whole: true # remove this if you keep only a part of the file\n");
+        }
         text.append(defaults.isEmpty() ? "" : "defaults:\n");
         defaults.forEach((key, value) -> text.append("  " + name(key) + ": " + value(value) + "\n"));
         text.append(topics.isEmpty() ? "topics: {}\n" : "topics:\n");

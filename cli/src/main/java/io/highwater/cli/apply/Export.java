@@ -89,7 +89,7 @@ public final class Export {
                                 contents.hasAuthorizer(),
                                 acls,
                                 quotas,
-                                users),
+                                contents.users() == null ? null : users),
                         defaults(contents, settings, printable))
                 .getBytes(StandardCharsets.UTF_8);
         if (file.length > ClusterFiles.MAX_BYTES) {

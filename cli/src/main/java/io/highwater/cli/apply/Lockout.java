@@ -224,7 +224,8 @@ final class Lockout {
     }
 
     /** From where these ACLs of the cluster allow it. A deny from any host counts for all. */
-    private static Set<String> hostsOf(String principal, AclOperation operation, Set<AclBinding> acls, boolean isOpenWithoutAcls) {
+    private static Set<String> hostsOf(
+            String principal, AclOperation operation, Set<AclBinding> acls, boolean isOpenWithoutAcls) {
         List<AccessControlEntry> entries = acls.stream()
                 .map(AclBinding::entry)
                 .filter(entry -> (entry.principal().equals(principal)

@@ -114,20 +114,26 @@ class LockoutTest {
     @ParameterizedTest
     @CsvSource({"other all, true", "me alter, false"})
     void aHiddenSettingMayBeWhatLetsThisUserIn(String after, boolean isRisk) {
-        var kafka = new Contents.Brokers(Map.of(), Set.of("allow.everyone.if.no.acl.found", "super.users"), Map.of(), List.of());
+        var kafka = new Contents.Brokers(
+                Map.of(), Set.of("allow.everyone.if.no.acl.found", "super.users"), Map.of(), List.of());
 
         assertThat(risks(acls(after), kafka, null, Set.of())).isEqualTo(isRisk ? List.of("User:me") : List.of());
     }
 
     @ParameterizedTest
-    @CsvSource({"'cluster: {whole: true}', 1", "'acls: []', 0"})
+    @CsvSource({"'cluster: {whole: true}', 1", "'acls: []', 0", "its export, 0"})
     void filesOfTheWholeClusterNeedItsUsers(String file, int count) {
-        var withoutUsers = new Contents(new TreeMap<>(), true, Map.of(), brokers(), new TreeMap<>(), true, Set.of(), Map.of(), null);
+        var withoutUsers = new Contents(
+                new TreeMap<>(), true, Map.of(), brokers(), new TreeMap<>(), true, Set.of(), Map.of(), null);
         Mistakes mistakes = new Mistakes();
 
-        var unused = new AccessDifferences(parse(file), withoutUsers, mistakes);
+        String text = file.equals("its export") ? ClusterFileWriter.write(withoutUsers, new TreeMap<>()) : file;
 
-        assertThat(mistakes.lines()).hasSize(count).allMatch(line -> line.endsWith("the cluster does not show its users"));
+        var unused = new AccessDifferences(parse(text), withoutUsers, mistakes);
+
+        assertThat(mistakes.lines())
+                .hasSize(count)
+                .allMatch(line -> line.endsWith("the cluster does not show its users"));
     }
 
     @Test
