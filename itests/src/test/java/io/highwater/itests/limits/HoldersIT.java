@@ -62,7 +62,6 @@ class HoldersIT {
     private static final int PARTITIONS = 900;
     private static final int BYSTANDERS = 50;
     private static final int READERS = 300;
-    private static final int ASKERS = 30;
     private static final int UPLOAD_BYTES = 4 << 20;
 
     private final List<RawConnection> bystanders = new ArrayList<>();
@@ -155,10 +154,9 @@ class HoldersIT {
                     .pollInSameThread()
                     .until(() -> {
                         writeSmallRecords();
-                        // Responses that are begun together may all be made, and then nobody is refused.
-                        return (held == Held.SEGMENTS && holders.answered() == READERS)
-                                || (held == Held.RESPONSES && holders.answered() == ASKERS)
-                                || shortages(held) > shortagesBefore;
+                        return held == Held.SEGMENTS
+                                ? holders.answered() == READERS
+                                : shortages(held) > shortagesBefore;
                     });
 
             writeSmallRecords();
@@ -195,7 +193,7 @@ class HoldersIT {
             }
             case RESPONSES -> {
                 var allOffsets = new OffsetFetchRequestData().setGroupId(WIDE).setTopics(null);
-                IntStream.range(0, ASKERS).forEach(i -> holders.add(RawConnection.frame(allOffsets, 5), 0));
+                IntStream.range(0, 30).forEach(i -> holders.add(RawConnection.frame(allOffsets, 5), 0));
             }
         }
     }
