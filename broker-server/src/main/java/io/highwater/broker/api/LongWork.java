@@ -7,6 +7,7 @@ import io.highwater.broker.limits.memory.MemoryPool;
 import io.highwater.broker.limits.memory.Pool;
 import io.highwater.broker.limits.queue.TurnQueue;
 import io.highwater.broker.limits.queue.TurnQueue.Turn;
+import io.highwater.scheduling.Scheduler;
 import io.highwater.scheduling.ThreadPool;
 import io.highwater.wire.frame.PreEncodedMessage;
 import io.vertx.core.Future;
@@ -18,9 +19,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -44,14 +45,14 @@ public final class LongWork implements AutoCloseable {
     /** Of one log directory. They run on its readers, and must leave some of them for fetches. */
     public static final int SEARCHES = 4;
 
-    /** A search that takes longer waits for a disk that hangs, and gives up its place. */
-    private static final long MAX_SEARCH_MS = 10_000;
+    /** Work that takes longer waits for something that hangs, such as a disk, and gives up its place. */
+    private static final long MAX_HUNG_MS = 10_000;
 
     private static final Set<ApiKeys> DESCRIBING = describingApis();
 
     private final MemoryPool responses;
     private final long maxResponseBytes;
-    private final LongFunction<Executor> after;
+    private final Scheduler timers;
     private final Executor nextTick;
     private final TurnQueue queue;
 
@@ -67,14 +68,14 @@ public final class LongWork implements AutoCloseable {
 
     /** Starts threads when they are needed. */
     public LongWork(MemoryBudget memory) {
-        this(memory, memory.clock()::delayed);
+        this(memory, memory.clock());
     }
 
-    /** @param after gives what runs a task after so many milliseconds */
-    public LongWork(MemoryBudget memory, LongFunction<Executor> after) {
+    /** @param timers end the turns that take too long */
+    public LongWork(MemoryBudget memory, Scheduler timers) {
         this.responses = memory.pool(Pool.RESPONSES);
         this.maxResponseBytes = memory.bytes(HeapBound.ONE_RESPONSE);
-        this.after = after;
+        this.timers = timers;
         this.nextTick = memory.clock().delayed(MemoryBudget.TICK_MS);
         this.queue = new TurnQueue(WORKERS, nextTick);
         this.computations = new TurnQueue(WORKERS, nextTick);
@@ -136,20 +137,45 @@ public final class LongWork implements AutoCloseable {
     }
 
     /**
-     * Calls a handler on a worker, when there is room for a large response. It keeps its place until that is written.
+     * Calls a handler on a worker, when there is room for a large response. A response counts only once it is written, so
+     * it has a place until then. If its handler has waited for long and has lost that place, it waits for another.
      *
      * @return completes with null, and without the call, if the connection has ended before
      */
     public Future<@Nullable ApiMessage> respond(ApiRequest request, Supplier<Future<@Nullable ApiMessage>> handler) {
-        Client.Owner owner = request.client().owner();
         Promise<@Nullable ApiMessage> response = Promise.promise();
-        ask(queue, lineOf(owner, request.api().id), () -> responses.hasRoomFor(owner), turn -> {
-            call(() -> request.client().closed().isComplete() ? Future.succeededFuture() : handler.get())
-                    .onComplete(response);
-            request.memory().whenReleased(turn::end);
-            after.apply(MAX_AWAITED_MS).execute(turn::end);
+        whenRoom(request, turn -> {
+            Future<@Nullable ApiMessage> handled =
+                    call(() -> request.client().closed().isComplete() ? Future.succeededFuture() : handler.get());
+            if (handled.isComplete()) {
+                response.handle(handled);
+                return;
+            }
+            AtomicBoolean isDecided = new AtomicBoolean();
+            Runnable cancel = timers.after(MAX_AWAITED_MS, () -> {
+                if (!isDecided.getAndSet(true)) {
+                    turn.end();
+                }
+            });
+            handled.onComplete(result -> {
+                cancel.run();
+                if (isDecided.getAndSet(true)) {
+                    whenRoom(request, another -> response.handle(result));
+                } else {
+                    response.handle(result);
+                }
+            });
         });
         return response.future();
+    }
+
+    /** The turn ends when the response is written, at the latest. */
+    private void whenRoom(ApiRequest request, Consumer<Turn> work) {
+        Client.Owner owner = request.client().owner();
+        ask(queue, lineOf(owner, request.api().id), () -> responses.hasRoomFor(owner), turn -> {
+            work.accept(turn);
+            request.memory().whenReleased(endUnlessHung(turn));
+        });
     }
 
     /** The same for a response that is made without waiting, and encoded by the worker too. */
@@ -184,10 +210,19 @@ public final class LongWork implements AutoCloseable {
             Future<T> searching = request.client().closed().isComplete()
                     ? Future.failedFuture(new UnanswerableException(Errors.NETWORK_EXCEPTION, "its client has gone"))
                     : call(search);
-            searching.onComplete(done -> turn.end()).onComplete(result);
-            after.apply(MAX_SEARCH_MS).execute(turn::end);
+            Runnable end = endUnlessHung(turn);
+            searching.onComplete(done -> end.run()).onComplete(result);
         });
         return result.future();
+    }
+
+    /** Returns what ends the turn. If nobody runs that, a timer does. */
+    private Runnable endUnlessHung(Turn turn) {
+        Runnable cancel = timers.after(MAX_HUNG_MS, turn::end);
+        return () -> {
+            cancel.run();
+            turn.end();
+        };
     }
 
     private void ask(TurnQueue in, Object line, BooleanSupplier mayBegin, Consumer<Turn> work) {

@@ -32,7 +32,12 @@ import org.junit.jupiter.api.Test;
 class LongWorkTest {
     private final MemoryBudget memory = MemoryBudget.ofProcess(Clock.SYSTEM);
     private final Queue<Runnable> timeouts = new ConcurrentLinkedQueue<>();
-    private final LongWork answers = new LongWork(memory, ms -> timeouts::add);
+    private final Queue<Runnable> shortTimeouts = new ConcurrentLinkedQueue<>();
+    private final LongWork answers = new LongWork(memory, (ms, task) -> {
+        Queue<Runnable> timers = ms < 1_000 ? shortTimeouts : timeouts;
+        timers.add(task);
+        return () -> timers.remove(task);
+    });
     private final CountDownLatch gate = new CountDownLatch(1);
     private final CountDownLatch begun = new CountDownLatch(LongWork.WORKERS);
     private final Promise<Void> closed = Promise.promise();
@@ -125,6 +130,43 @@ class LongWorkTest {
     }
 
     @Test
+    void aResponseThatIsReadyKeepsItsPlaceUntilItIsWritten() {
+        Queue<Runnable> writes = new ConcurrentLinkedQueue<>();
+        for (int i = 0; i <= LongWork.WORKERS; i++) {
+            answers.make(writtenBy(writes, request("a")), HeartbeatResponseData::new);
+        }
+        await().until(() -> writes.size() == LongWork.WORKERS);
+
+        shortTimeouts.forEach(Runnable::run);
+        assertThat(answers.waiting()).isEqualTo(1);
+
+        writes.remove().run();
+        assertThat(answers.waiting()).isZero();
+    }
+
+    @Test
+    void handlersThatWaitLetOthersBeginAndTheirResponsesThenWaitForRoom() {
+        Queue<Runnable> writes = new ConcurrentLinkedQueue<>();
+        Promise<@Nullable ApiMessage> coordinator = Promise.promise();
+        List<Future<@Nullable ApiMessage>> late = IntStream.range(0, LongWork.WORKERS)
+                .mapToObj(i -> answers.respond(writtenBy(writes, request("a")), coordinator::future))
+                .toList();
+        await().until(() -> writes.size() == LongWork.WORKERS);
+        Future<@Nullable ApiMessage> other = answers.make(requestOf("other"), HeartbeatResponseData::new);
+        shortTimeouts.forEach(Runnable::run);
+        await().until(other::succeeded);
+
+        MemoryPool pool = memory.pool(Pool.RESPONSES);
+        MemoryPool.Holding unread = pool.open(request("a").client().owner());
+        unread.add(2 * pool.maxBytes());
+        coordinator.complete(new HeartbeatResponseData());
+        assertThat(late).noneMatch(Future::isComplete);
+
+        unread.releaseAll();
+        await().until(() -> late.stream().allMatch(Future::succeeded));
+    }
+
+    @Test
     void aClientWithManyConnectionsNeitherDelaysAnotherNorTakesItsPlace() throws InterruptedException {
         for (int i = 0; i < LongWork.WORKERS; i++) {
             answers.make(request("first-" + i), this::waitForGate);
@@ -187,5 +229,20 @@ class LongWorkTest {
         RequestHeaderData header = new RequestHeaderData().setRequestApiVersion((short) 4);
         return new ApiRequest(
                 ApiKeys.HEARTBEAT, header, ApiKeys.HEARTBEAT.messageType.newRequest(), 0, client, 0, () -> {});
+    }
+
+    /** Its response is written when the test runs what it adds to the queue. */
+    private static ApiRequest writtenBy(Queue<Runnable> writes, ApiRequest usual) {
+        RequestMemory memory = new RequestMemory() {
+            @Override
+            public void waits(int partitions, Runnable answerEarly) {}
+
+            @Override
+            public void whenReleased(Runnable action) {
+                writes.add(action);
+            }
+        };
+        return new ApiRequest(
+                usual.api(), usual.header(), usual.body(), 0, usual.client(), 0, () -> {}, no -> {}, no -> {}, memory);
     }
 }

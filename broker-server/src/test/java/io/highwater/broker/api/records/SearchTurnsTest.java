@@ -36,7 +36,7 @@ class SearchTurnsTest {
         Promise<Void> closed = Promise.promise();
         try (TestNode node = new TestNode(directory);
                 DiskWorkers disk = new DiskWorkers(1, Long.MAX_VALUE, Clock.SYSTEM);
-                LongWork queue = new LongWork(MemoryBudget.ofProcess(Clock.SYSTEM), ms -> neverRuns -> {})) {
+                LongWork queue = new LongWork(MemoryBudget.ofProcess(Clock.SYSTEM), (ms, neverRuns) -> () -> {})) {
             ListOffsetsHandler handler = new ListOffsetsHandler(node.partitions, disk, queue);
             node.create("t", 1);
             DirectoryDisk directoryDisk =
