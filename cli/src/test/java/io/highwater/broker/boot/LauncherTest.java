@@ -106,19 +106,21 @@ class LauncherTest {
                 .doesNotContain("SharedArchiveFile");
     }
 
+    /** The other node's JVM opens the file again for a flight recording or an agent, and would crash on another archive. */
     @Test
-    void anArchiveIsWholeAlthoughAnotherNodeHasMadeOneAtTheSameTime() throws Exception {
+    void anArchiveThatAnotherNodeHasMadeMeanwhileIsUsedAndNotReplaced() throws Exception {
         String otherNodeComesBetween = """
             mv() {
                 unset -f mv; mv "$2" mine
                 (content=other; use_archive)
-                mv mine "$3"
+                mv mine "$2"; mv "$@"
             }
             """;
 
-        assertThat(bash(TRAINING + otherNodeComesBetween + "use_archive; echo \"${jvm[*]}\"; cat *.aot"))
+        assertThat(bash(TRAINING + otherNodeComesBetween + "use_archive; echo \"${jvm[*]}\"; ls; cat *.aot"))
                 .contains("SharedArchiveFile")
-                .endsWith("\nclasses");
+                .doesNotContainPattern("\\.aot\\.\\d")
+                .endsWith("\nother");
     }
 
     @Test
