@@ -101,9 +101,6 @@ public final class Apply {
         DifferencesText.lines(all).forEach(out::println);
         Optional.ofNullable(DifferencesText.beyond(file, all.cluster, reader.questions.topicNames()))
                 .ifPresent(out::println);
-        if (file.owned().whole() != null && reader.questions.groupsWithSettings() == null) {
-            out.println("Only the groups in the files are compared, because the cluster does not list the others.");
-        }
         if (!all.underWay.isEmpty()) {
             out.println("The replication factor of " + Phrases.list(all.underWay) + " is still being changed.");
         }
@@ -343,8 +340,17 @@ public final class Apply {
 
     private Differences compare(Mistakes mistakes) throws InterruptedException {
         Set<String> groups = new TreeSet<>(file.groups().keySet());
-        if (file.owned().whole() != null) {
-            groups.addAll(Objects.requireNonNullElse(reader.questions.groupsWithSettings(), List.of()));
+        FileLine whole = file.owned().whole();
+        if (whole != null) {
+            List<String> listed = reader.questions.groupsWithSettings();
+            if (listed == null) {
+                mistakes.add(
+                        whole,
+                        "the groups with settings cannot be listed; that needs DescribeConfigs on the cluster,"
+                                + " and Kafka 4.1 or later");
+            } else {
+                groups.addAll(listed);
+            }
         }
         return new Differences(
                 file,

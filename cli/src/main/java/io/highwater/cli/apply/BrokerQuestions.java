@@ -37,6 +37,7 @@ import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData.OngoingPartitionReassignment;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
@@ -149,7 +150,7 @@ record BrokerQuestions(CurrentBroker broker) {
         }
     }
 
-    /** The groups that may have settings. Null if this user or a Kafka before 4.1 cannot list them. */
+    /** The groups that may have settings. Null if this user may not list them, or on Kafka 4.0, which cannot. */
     @Nullable
     List<String> groupsWithSettings() {
         try {
@@ -163,8 +164,14 @@ record BrokerQuestions(CurrentBroker broker) {
                             .toList()
                     : null;
         } catch (UnsupportedVersionException e) {
-            return null;
+            // Groups got settings in Kafka 4.0, together with version 1 of this heartbeat.
+            var heartbeat = versions().apiKeys().find(ApiKeys.CONSUMER_GROUP_HEARTBEAT.id);
+            return heartbeat != null && heartbeat.maxVersion() > 0 ? null : List.of();
         }
+    }
+
+    private ApiVersionsResponseData versions() {
+        return broker.ask(new ApiVersionsRequest.Builder(), ApiVersionsResponseData.class);
     }
 
     /** Whether this user has the right on the cluster. */
@@ -177,9 +184,7 @@ record BrokerQuestions(CurrentBroker broker) {
     }
 
     short metadataLevel() {
-        var version = broker.ask(new ApiVersionsRequest.Builder(), ApiVersionsResponseData.class)
-                .finalizedFeatures()
-                .find("metadata.version");
+        var version = versions().finalizedFeatures().find("metadata.version");
         return version == null ? 0 : version.maxVersionLevel();
     }
 

@@ -33,15 +33,18 @@ final class ClusterFileWriter {
 
     private ClusterFileWriter() {}
 
-    /** @param cluster with its ACLs and quotas. Without its users, the file does not claim to be the whole cluster */
-    static String write(Contents cluster, SortedMap<String, String> defaults) {
+    /**
+     * @param cluster with its ACLs and quotas
+     * @param isWhole whether the cluster has shown all that it has
+     */
+    static String write(Contents cluster, SortedMap<String, String> defaults, boolean isWhole) {
         SortedMap<String, Contents.Topic> topics = cluster.topics();
         Set<AclBinding> acls = Objects.requireNonNull(cluster.acls());
         var quotas = Objects.requireNonNull(cluster.quotas());
         Set<String> users = new TreeSet<>(Objects.requireNonNullElse(cluster.users(), Map.<String, Integer>of())
                 .keySet());
         StringBuilder text = new StringBuilder(BEGIN + " The line \"" + END + "\" shows that the file is whole.\n");
-        if (cluster.users() != null) {
+        if (isWhole) {
             text.append("cluster:\n  whole: true # remove this if you keep only a part of the file\n");
         }
         text.append(defaults.isEmpty() ? "" : "defaults:\n");

@@ -56,7 +56,7 @@ public final class Export {
         }
         Consumer<String> printable = note -> notes.accept(Phrases.printable(note));
         if (groups == null) {
-            notes.accept("Kafka before 4.1 lists no settings of groups, so the file has none");
+            notes.accept("Kafka 4.0 lists no settings of groups, so the file has none");
         }
         if (contents.users() == null) {
             notes.accept("the cluster does not show its users, so the file has none");
@@ -89,8 +89,9 @@ public final class Export {
                                 contents.hasAuthorizer(),
                                 acls,
                                 quotas,
-                                contents.users() == null ? null : users),
-                        defaults(contents, settings, printable))
+                                users),
+                        defaults(contents, settings, printable),
+                        groups != null && contents.users() != null)
                 .getBytes(StandardCharsets.UTF_8);
         if (file.length > ClusterFiles.MAX_BYTES) {
             notes.accept("apply reads at most " + Phrases.size(ClusterFiles.MAX_BYTES) + ", so split this file");

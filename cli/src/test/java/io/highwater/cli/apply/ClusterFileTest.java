@@ -149,7 +149,8 @@ class ClusterFileTest {
                         Set.of(),
                         Map.of(),
                         Map.of()),
-                new TreeMap<>());
+                new TreeMap<>(),
+                true);
 
         assertThat(parse(whole.strip()).topics()).hasSize(2);
         for (int length = 0; length < whole.strip().length(); length++) {

@@ -127,7 +127,7 @@ class LockoutTest {
                 new TreeMap<>(), true, Map.of(), brokers(), new TreeMap<>(), true, Set.of(), Map.of(), null);
         Mistakes mistakes = new Mistakes();
 
-        String text = file.equals("its export") ? ClusterFileWriter.write(withoutUsers, new TreeMap<>()) : file;
+        String text = file.equals("its export") ? ClusterFileWriter.write(withoutUsers, new TreeMap<>(), false) : file;
 
         var unused = new AccessDifferences(parse(text), withoutUsers, mistakes);
 

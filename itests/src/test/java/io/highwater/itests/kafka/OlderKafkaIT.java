@@ -9,6 +9,7 @@ import io.highwater.itests.rig.KafkaReference;
 import io.highwater.itests.rig.NodeProcess;
 import io.highwater.itests.rig.ProcessCluster;
 import io.highwater.itests.rig.Program;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.IntConsumer;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -78,19 +80,32 @@ class OlderKafkaIT {
     @ValueSource(strings = {"3.9", "4.1"})
     void aClusterIsReplacedNodeByNodeAndGivenBack(String version) throws Exception {
         begin(version, 3);
-        assertThat(KafkaReference.toolOf(
-                        Program.HIGHWATER.classPath(),
-                        HighwaterMain.class.getName(),
-                        "doctor",
-                        "--bootstrap-server",
-                        servers))
-                .contains("brokers 3", "can take this cluster over");
+        assertThat(highwater("doctor")).contains("brokers 3", "can take this cluster over");
 
         for (IntConsumer start : List.<IntConsumer>of(this::startHighwater, this::startKafka)) {
             for (int id = 0; id < nodes.size(); id++) {
                 replace(id, nodes.get(id)::stop, start);
             }
         }
+    }
+
+    /** Kafka 3.9 cannot list the settings of groups either, but has none. */
+    @ParameterizedTest
+    @ValueSource(strings = {"3.9", "4.1"})
+    void anExportIsWholeAndMatchesItsCluster(String version) throws Exception {
+        begin(version, 1);
+        Path file = Files.writeString(directory.resolve("cluster.yaml"), highwater("export"));
+
+        assertThat(file).content().contains("whole: true", TOPIC);
+        assertThat(highwater("apply", "--dry-run", file.toString())).contains("No differences.");
+    }
+
+    private String highwater(String... arguments) {
+        return KafkaReference.toolOf(
+                Program.HIGHWATER.classPath(),
+                HighwaterMain.class.getName(),
+                Stream.concat(Stream.of(arguments), Stream.of("--bootstrap-server", servers))
+                        .toArray(String[]::new));
     }
 
     private void replace(int id, Runnable end, IntConsumer start) throws Exception {
