@@ -35,12 +35,21 @@ record StateKey(long owner, long rest) {
         return hash(SEED, bytes, 0, bytes.limit());
     }
 
+    /** Four bytes at a time: a change in the highest bits of eight could be cancelled without knowing the seed. */
     private static long hash(long seed, ByteBuffer bytes, int from, int to) {
-        long hash = seed;
-        for (int i = from; i < to; i++) {
-            hash = (hash ^ (bytes.get(i) & 0xff)) * MULTIPLIER;
-            hash ^= hash >>> Integer.SIZE;
+        long hash = mix(seed, to - from);
+        int at = from;
+        for (; at <= to - Integer.BYTES; at += Integer.BYTES) {
+            hash = mix(hash, bytes.getInt(at));
+        }
+        for (; at < to; at++) {
+            hash = mix(hash, bytes.get(at));
         }
         return hash;
+    }
+
+    private static long mix(long hash, int value) {
+        long product = (hash ^ Integer.toUnsignedLong(value)) * MULTIPLIER;
+        return product ^ (product >>> Integer.SIZE);
     }
 }
