@@ -45,7 +45,7 @@ final class ClusterFileWriter {
                 .keySet());
         StringBuilder text = new StringBuilder(BEGIN + " The line \"" + END + "\" shows that the file is whole.\n");
         if (isWhole) {
-            text.append("cluster:\n  whole: true # remove this if you keep only a part of the file\n");
+            text.append("cluster: {whole: true} # remove this line if you keep only a part of the file\n");
         }
         text.append(defaults.isEmpty() ? "" : "defaults:\n");
         defaults.forEach((key, value) -> text.append("  " + name(key) + ": " + value(value) + "\n"));

@@ -134,6 +134,19 @@ class ClusterFileTest {
         assertThatThrownBy(() -> read(SAMPLE.getBytes(ISO_8859_1))).hasMessageContaining("f:15: this is not UTF-8");
     }
 
+    /** The manual says to remove the claim. */
+    @Test
+    void anExportIsValidWithoutTheLineThatClaimsTheWholeCluster() {
+        var nothing = new Contents(
+                new TreeMap<>(), true, Map.of(), null, new TreeMap<>(), true, Set.of(), Map.of(), Map.of());
+        String whole = ClusterFileWriter.write(nothing, new TreeMap<>(), true);
+
+        assertThat(parse(whole).owned().whole()).isNotNull();
+        assertThat(parse(whole.replaceFirst(".*whole: true.*\n", "")).owned().whole())
+                .isNull();
+        assertThat(parse(whole.replace("whole: true", "")).owned().whole()).isNull();
+    }
+
     @Test
     void anExportThatIsCutAnywhereIsRefused() {
         var topic = new Contents.Topic(
