@@ -17,6 +17,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -110,6 +111,7 @@ final class CopySession implements AutoCloseable {
                 opened,
                 topic -> topic.finish(ofSources, epochEnds, plannedAtMs)
                         .ifPresent(job -> opened.jobs.put(topic.source.name(), job)));
+        lock(topics, opened);
         if (!isDryRun) {
             writers.awaitSettings(topics.stream()
                     .filter(TopicOpening::changesMove)
@@ -120,6 +122,20 @@ final class CopySession implements AutoCloseable {
             skipToStart(opened.jobs.values());
         }
         return opened;
+    }
+
+    /** Together, because applications wait for a cut-over. Each one that fails is then retried alone, or fails with its cause. */
+    private void lock(List<TopicOpening> topics, Opened opened) throws IOException, InterruptedException {
+        Set<String> failed = run.to.tryConfigure(
+                topics.stream()
+                        .filter(topic -> !topic.changes().isEmpty())
+                        .collect(Collectors.toMap(topic -> topic.request.target(), TopicOpening::changes)),
+                isDryRun);
+        forEach(topics, opened, topic -> {
+            if (failed.contains(topic.request.target())) {
+                run.to.topic(topic.request.target()).configure(topic.changes(), Set.of(), isDryRun);
+            }
+        });
     }
 
     /** Whether the records of a new target could keep their offsets. */

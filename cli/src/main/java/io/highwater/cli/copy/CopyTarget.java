@@ -23,7 +23,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Config;
@@ -102,8 +101,8 @@ final class CopyTarget {
         return isDryRun ? target : run.to.topic(name).await(wanted);
     }
 
-    /** Gives the existing target of a move this state, and the essential settings of its source. */
-    TargetRules lock(MoveState move, boolean isDryRun) throws IOException, InterruptedException {
+    /** The settings that give the existing target of a move this state, and make it keep what its source keeps. */
+    Map<String, String> changesToLock(MoveState move, boolean isDryRun) {
         Map<String, String> changes = sides.settingsToCarry();
         if (!changes.isEmpty()) {
             run.console.note(request.target() + (isDryRun ? " would get " : " gets ") + changes + ", like its source.");
@@ -111,9 +110,11 @@ final class CopyTarget {
         if (move != sides.move()) {
             changes.put(MoveState.SETTING, move.text());
         }
-        if (!changes.isEmpty()) {
-            run.to.topic(request.target()).configure(changes, Set.of(), isDryRun);
-        }
+        return changes;
+    }
+
+    /** Those of the existing target of a move. */
+    TargetRules rulesWhenLocked() {
         return TargetRules.taking(Math.max(
                 TargetRules.of(sourceSettings).maxBatchBytes(),
                 TargetRules.of(Objects.requireNonNull(sides.targetSettings())).maxBatchBytes()));

@@ -19,6 +19,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.TopicDescription;
@@ -95,9 +96,11 @@ public final class MoveLocks {
         var change = new AlterConfigOp(
                 new ConfigEntry(MoveState.SETTING, value),
                 value.isEmpty() ? AlterConfigOp.OpType.DELETE : AlterConfigOp.OpType.SET);
-        Map<ConfigResource, Collection<AlterConfigOp>> changes = new HashMap<>();
-        names.forEach(name -> changes.put(new ConfigResource(ConfigResource.Type.TOPIC, name), List.of(change)));
-        if (!names.isEmpty()) {
+        for (List<String> some : names.stream()
+                .gather(Gatherers.windowFixed(ClusterAccess.TOPICS_PER_CHANGE))
+                .toList()) {
+            Map<ConfigResource, Collection<AlterConfigOp>> changes = new HashMap<>();
+            some.forEach(name -> changes.put(new ConfigResource(ConfigResource.Type.TOPIC, name), List.of(change)));
             writers.call(
                     "change " + MoveState.SETTING,
                     () -> writers.cluster()
@@ -105,6 +108,8 @@ public final class MoveLocks {
                             .incrementalAlterConfigs(changes)
                             .all()
                             .get());
+        }
+        if (!names.isEmpty()) {
             writers.awaitSettings(names.stream()
                     .collect(Collectors.toMap(name -> name, name -> Map.of(MoveState.SETTING, value))));
         }

@@ -44,6 +44,7 @@ final class TopicOpening {
     private List<LogBounds> targetLogs = List.of();
     private @Nullable TopicDescription target;
     private @Nullable TargetRules ofCreated;
+    private Map<String, String> changes = Map.of();
     private boolean keepsOffsets;
     private boolean hasMoved;
 
@@ -193,7 +194,7 @@ final class TopicOpening {
     }
 
     /**
-     * Checks both sides, and locks the target. Empty in a dry run if that does not exist.
+     * Checks both sides. Empty in a dry run if the target does not exist.
      *
      * @param ofSources from after the lanes were opened, because another run may be writing
      */
@@ -230,6 +231,11 @@ final class TopicOpening {
             }
         }
         return job;
+    }
+
+    /** The settings that the target must get before the first write. */
+    Map<String, String> changes() {
+        return changes;
     }
 
     /** After the first marks are stored, or refused. */
@@ -304,10 +310,11 @@ final class TopicOpening {
         resumptions.forEach(each -> each.check(job, epochEnds.get(each.source), unvouched));
         var unused = session.comparison.run(unvouched);
         TargetRules rules = ofCreated;
-        if (rules == null) {
-            rules = move() == MoveState.NONE
-                    ? settings.check(plan, targetLogs, keepsOffsets, earlier.areOvertaken())
-                    : settings.lock(move(), session.isDryRun);
+        if (rules == null && move() == MoveState.NONE) {
+            rules = settings.check(plan, targetLogs, keepsOffsets, earlier.areOvertaken());
+        } else if (rules == null) {
+            changes = settings.changesToLock(move(), session.isDryRun);
+            rules = settings.rulesWhenLocked();
         }
         for (int index = 0; index < resumptions.size(); index++) {
             Flow flow = resumptions

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,8 +19,11 @@ import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.AlterConfigsOptions;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
@@ -46,6 +50,9 @@ public record ClusterAccess(ClusterConnection connection, String id, Admin admin
     private static final long TRANSACTION_WAIT_MS = 5_000;
 
     private static final long TRANSACTION_POLL_MS = 100;
+
+    /** A controller takes 10,000 changes of settings in one request. */
+    public static final int TOPICS_PER_CHANGE = 500;
 
     /** Prints which cluster it is. */
     public static ClusterAccess open(ClusterConnection connection, ClusterRetries retries) throws InterruptedException {
@@ -191,6 +198,30 @@ public record ClusterAccess(ClusterConnection connection, String id, Admin admin
                 : retries.call(
                         "read the settings of " + topics.iterator().next(),
                         () -> ofExisting(admin.describeConfigs(resources).values(), ConfigResource::name));
+    }
+
+    /** Sets values of topics, in few requests and without retries. Returns the topics that may not have got them. */
+    public Set<String> tryConfigure(Map<String, Map<String, String>> values, boolean validatesOnly)
+            throws InterruptedException {
+        Set<String> failed = new HashSet<>();
+        for (List<String> names : values.keySet().stream()
+                .gather(Gatherers.windowFixed(TOPICS_PER_CHANGE))
+                .toList()) {
+            Map<ConfigResource, Collection<AlterConfigOp>> changes = new HashMap<>();
+            names.forEach(name -> changes.put(
+                    new ConfigResource(ConfigResource.Type.TOPIC, name),
+                    TargetTopic.changesFor(Objects.requireNonNull(values.get(name)), Set.of())));
+            var options = new AlterConfigsOptions().validateOnly(validatesOnly);
+            for (var answer :
+                    admin.incrementalAlterConfigs(changes, options).values().entrySet()) {
+                try {
+                    answer.getValue().get();
+                } catch (ExecutionException e) {
+                    failed.add(answer.getKey().name());
+                }
+            }
+        }
+        return failed;
     }
 
     /** Lets the logs of one or more topics begin at these offsets. */

@@ -107,12 +107,7 @@ public record TargetTopic(String name, Admin admin, ClusterRetries retries) {
     /** Sets these values, and deletes the settings in {@code replaced} that get none. */
     public void configure(Map<String, String> values, Set<String> replaced, boolean validatesOnly)
             throws IOException, InterruptedException {
-        List<AlterConfigOp> changes = Stream.concat(values.keySet().stream(), replaced.stream())
-                .distinct()
-                .map(setting -> new AlterConfigOp(
-                        new ConfigEntry(setting, values.get(setting)),
-                        values.containsKey(setting) ? AlterConfigOp.OpType.SET : AlterConfigOp.OpType.DELETE))
-                .toList();
+        List<AlterConfigOp> changes = changesFor(values, replaced);
         ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, name);
         AlterConfigsOptions options = new AlterConfigsOptions().validateOnly(validatesOnly);
         retries.call(
@@ -120,6 +115,15 @@ public record TargetTopic(String name, Admin admin, ClusterRetries retries) {
                 () -> admin.incrementalAlterConfigs(Map.of(topic, changes), options)
                         .all()
                         .get());
+    }
+
+    static List<AlterConfigOp> changesFor(Map<String, String> values, Set<String> replaced) {
+        return Stream.concat(values.keySet().stream(), replaced.stream())
+                .distinct()
+                .map(setting -> new AlterConfigOp(
+                        new ConfigEntry(setting, values.get(setting)),
+                        values.containsKey(setting) ? AlterConfigOp.OpType.SET : AlterConfigOp.OpType.DELETE))
+                .toList();
     }
 
     private void changeUnlessDone(
