@@ -48,6 +48,9 @@ public final class LongWork implements AutoCloseable {
     /** Work that takes longer waits for something that hangs, such as a disk, and gives up its place. */
     private static final long MAX_HUNG_MS = 10_000;
 
+    /** In place of an API. Responses that have lost their places wait behind no request. */
+    private static final int LATE_RESPONSES = -1;
+
     private static final Set<ApiKeys> DESCRIBING = describingApis();
 
     private final MemoryPool responses;
@@ -144,7 +147,7 @@ public final class LongWork implements AutoCloseable {
      */
     public Future<@Nullable ApiMessage> respond(ApiRequest request, Supplier<Future<@Nullable ApiMessage>> handler) {
         Promise<@Nullable ApiMessage> response = Promise.promise();
-        whenRoom(request, turn -> {
+        whenRoom(request, request.api().id, turn -> {
             Future<@Nullable ApiMessage> handled =
                     call(() -> request.client().closed().isComplete() ? Future.succeededFuture() : handler.get());
             if (handled.isComplete()) {
@@ -159,8 +162,8 @@ public final class LongWork implements AutoCloseable {
             });
             handled.onComplete(result -> {
                 cancel.run();
-                if (isDecided.getAndSet(true)) {
-                    whenRoom(request, another -> response.handle(result));
+                if (isDecided.getAndSet(true) && result.result() != null) {
+                    whenRoom(request, LATE_RESPONSES, another -> response.handle(result));
                 } else {
                     response.handle(result);
                 }
@@ -170,9 +173,9 @@ public final class LongWork implements AutoCloseable {
     }
 
     /** The turn ends when the response is written, at the latest. */
-    private void whenRoom(ApiRequest request, Consumer<Turn> work) {
+    private void whenRoom(ApiRequest request, int apiKey, Consumer<Turn> work) {
         Client.Owner owner = request.client().owner();
-        ask(queue, lineOf(owner, request.api().id), () -> responses.hasRoomFor(owner), turn -> {
+        ask(queue, lineOf(owner, apiKey), () -> responses.hasRoomFor(owner), turn -> {
             work.accept(turn);
             request.memory().whenReleased(endUnlessHung(turn));
         });
@@ -187,8 +190,13 @@ public final class LongWork implements AutoCloseable {
             Supplier<Future<@Nullable ApiMessage>> elsewhere = () -> callOn(request.authorizerThreads(), encoded);
             return describes(request.api()) ? elsewhere.get() : respond(request, elsewhere);
         }
-        boolean hasTurn = describes(request.api()) && IS_WORKER.get();
-        return hasTurn ? call(encoded) : respond(request, encoded);
+        if (!describes(request.api())) {
+            return respond(request, encoded);
+        }
+        // It is inside a call of respond already.
+        return IS_WORKER.get()
+                ? call(encoded)
+                : this.<Future<@Nullable ApiMessage>>compute(request, encoded).compose(made -> made);
     }
 
     private static <T extends @Nullable Object> Future<T> callOn(Executor threads, Supplier<Future<T>> work) {

@@ -18,6 +18,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.message.DescribeAclsRequestData;
+import org.apache.kafka.common.message.DescribeAclsResponseData;
 import org.apache.kafka.common.message.HeartbeatResponseData;
 import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -142,6 +144,24 @@ class LongWorkTest {
 
         writes.remove().run();
         assertThat(answers.waiting()).isZero();
+    }
+
+    /** The test kit's delays go on with a request on an event loop. */
+    @Test
+    void aDescriptionThatIsMadeOffTheWorkersTakesNoSecondPlace() {
+        Queue<Runnable> writes = new ConcurrentLinkedQueue<>();
+        ApiRequest request =
+                writtenBy(writes, Requests.request(ApiKeys.DESCRIBE_ACLS, 3, new DescribeAclsRequestData()));
+        Promise<Void> delay = Promise.promise();
+        Future<@Nullable ApiMessage> answer = answers.respond(
+                request, () -> delay.future().compose(over -> answers.make(request, DescribeAclsResponseData::new)));
+        await().until(() -> writes.size() == 1);
+
+        delay.complete();
+        await().until(answer::succeeded);
+        writes.remove().run();
+
+        assertThat(timeouts).as("of the places that are held").isEmpty();
     }
 
     @Test
