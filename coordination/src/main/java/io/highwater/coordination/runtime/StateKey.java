@@ -35,21 +35,26 @@ record StateKey(long owner, long rest) {
         return hash(SEED, bytes, 0, bytes.limit());
     }
 
-    /** Four bytes at a time: a change in the highest bits of eight could be cancelled without knowing the seed. */
     private static long hash(long seed, ByteBuffer bytes, int from, int to) {
         long hash = mix(seed, to - from);
         int at = from;
-        for (; at <= to - Integer.BYTES; at += Integer.BYTES) {
-            hash = mix(hash, bytes.getInt(at));
+        for (; at <= to - Long.BYTES; at += Long.BYTES) {
+            hash = mix(hash, bytes.getLong(at));
         }
+        long rest = 0;
         for (; at < to; at++) {
-            hash = mix(hash, bytes.get(at));
+            rest = (rest << Byte.SIZE) | (bytes.get(at) & 0xff);
         }
-        return hash;
+        return mix(hash, rest);
     }
 
-    private static long mix(long hash, int value) {
-        long product = (hash ^ Integer.toUnsignedLong(value)) * MULTIPLIER;
+    /** After a single round, the next value could cancel a change of this one, whatever the seed. */
+    private static long mix(long hash, long value) {
+        return stir(stir(hash ^ value));
+    }
+
+    private static long stir(long hash) {
+        long product = hash * MULTIPLIER;
         return product ^ (product >>> Integer.SIZE);
     }
 }
