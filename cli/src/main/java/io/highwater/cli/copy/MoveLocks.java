@@ -97,7 +97,7 @@ public final class MoveLocks {
                 new ConfigEntry(MoveState.SETTING, value),
                 value.isEmpty() ? AlterConfigOp.OpType.DELETE : AlterConfigOp.OpType.SET);
         for (List<String> some : names.stream()
-                .gather(Gatherers.windowFixed(ClusterAccess.TOPICS_PER_CHANGE))
+                .gather(Gatherers.windowFixed(ClusterAccess.MAX_CHANGES))
                 .toList()) {
             Map<ConfigResource, Collection<AlterConfigOp>> changes = new HashMap<>();
             some.forEach(name -> changes.put(new ConfigResource(ConfigResource.Type.TOPIC, name), List.of(change)));

@@ -51,8 +51,11 @@ public record ClusterAccess(ClusterConnection connection, String id, Admin admin
 
     private static final long TRANSACTION_POLL_MS = 100;
 
-    /** A controller takes 10,000 changes of settings in one request. */
-    public static final int TOPICS_PER_CHANGE = 500;
+    /** A controller takes so many changes of settings in one request. */
+    public static final int MAX_CHANGES = 10_000;
+
+    /** Each may have 20 changes. */
+    private static final int TOPICS_PER_CHANGE = MAX_CHANGES / 20;
 
     /** Prints which cluster it is. */
     public static ClusterAccess open(ClusterConnection connection, ClusterRetries retries) throws InterruptedException {
