@@ -71,7 +71,7 @@ class LauncherInputTest {
                 .endsWith(0);
 
         assertThat(options.contains("Inline")).isNotEqualTo(isLasting);
-        assertThat(options.contains("Tier3")).isNotEqualTo(isLasting);
+        assertThat(options.contains("Tier3InvocationThreshold")).isNotEqualTo(isLasting);
     }
 
     /** The jar has only the name of the class that shows a build to know these commands. */
