@@ -322,7 +322,8 @@ final class FetchedLeader implements AutoCloseable {
                     + (readsCommitted() ? data.lastStableOffset() : data.highWatermark());
             boolean isNews = !known.equals(knows.put(data.partitionIndex(), known));
             if (readsCommitted() && batches == 0 && !isNews) {
-                return ""; // only the high watermark has moved, which a resting consumer is told up to a second later
+                // Only the high watermark has moved. A resting consumer may learn that a second later.
+                return "";
             }
             return id + (batches > 0 ? " has records, " : " has none, ") + known + ", aborted "
                     + data.abortedTransactions() + ": " + position;
