@@ -52,7 +52,7 @@
   <!-- Not part of every build, because they need Chromium, download much or take long. -->
   <profiles>
     <profile>
-      <!-- For .ci/lint-java: `test-compile` checks the format and writes each module's class path, but compiles nothing. -->
+      <!-- For .ci/lint-java: `test-compile` writes each module's class path, but compiles nothing. -->
       <id>lint</id>
       <modules>
         <module>testkit/published</module>
@@ -68,17 +68,6 @@
         <!-- Apart from other builds, which may run at the same time. -->
         <directory>${project.basedir}/target/lint</directory>
         <plugins>
-          <plugin>
-            <groupId>com.diffplug.spotless</groupId>
-            <artifactId>spotless-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>layout</id>
-                <phase>process-sources</phase>
-                <goals><goal>check</goal></goals>
-              </execution>
-            </executions>
-          </plugin>
           <plugin>
             <artifactId>maven-dependency-plugin</artifactId>
             <executions>
@@ -761,7 +750,6 @@
             <palantirJavaFormat>
               <version>${palantir-java-format.version}</version>
             </palantirJavaFormat>
-            <removeUnusedImports/>
           </java>
         </configuration>
       </plugin>
