@@ -108,7 +108,7 @@ class RestoredTombstonesIT extends WithBackupStore {
     }
 
     private static void finishAndAwaitRemoval(String servers, Admin admin) throws Exception {
-        resultOf(BackupCommands.run(List.of("restore", "--finish", "--bootstrap-server", servers)));
+        resultOf(BackupCommands.run(List.of("restore", "--finish", "--all", "--bootstrap-server", servers)));
         for (String topic : TOPICS.keySet()) {
             await().until(() -> !rollsAndHasTombstone(servers, topic));
             ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);

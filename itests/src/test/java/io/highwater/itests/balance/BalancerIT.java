@@ -183,7 +183,8 @@ class BalancerIT {
         assertThat(cluster.state("orders", 0).assignedReplicas()).doesNotContain(1);
         assertThat(settings(orders)).containsEntry(minimum, "2");
         assertThat(settings(changed)).containsEntry(minimum, "3");
-        assertThat(highwater("export").out()).containsOnlyOnce(minimum);
+        String exported = highwater("export").out();
+        assertThat(exported.substring(exported.indexOf("\ntopics:"))).containsOnlyOnce(minimum);
     }
 
     @Test

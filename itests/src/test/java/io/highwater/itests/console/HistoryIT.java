@@ -58,7 +58,9 @@ class HistoryIT {
             admin.createAcls(List.of(
                             describe("reader", ResourceType.TOPIC, "t"),
                             describe("reader", ResourceType.GROUP, "g"),
-                            describe("viewer", ResourceType.CLUSTER, "kafka-cluster")))
+                            describe("viewer", ResourceType.CLUSTER, "kafka-cluster"),
+                            describe("viewer", ResourceType.GROUP, "g"),
+                            describe("viewer", ResourceType.TOPIC, "t")))
                     .all()
                     .get();
         }
@@ -70,7 +72,9 @@ class HistoryIT {
                     .as(path)
                     .containsExactly(200, 403, 401);
         }
-        assertThat(status(broker, "viewer", "history?topic=none")).isEqualTo(404);
+        assertThat(status(broker, "viewer", "history?topic=hidden")).isEqualTo(403);
+        assertThat(status(broker, "viewer", "history?group=hidden")).isEqualTo(403);
+        assertThat(status(broker, "broker", "history?topic=none")).isEqualTo(404);
         assertThat(status(broker, "viewer", "history?topic=t&group=g")).isEqualTo(400);
     }
 

@@ -235,11 +235,23 @@ class CommonTroublesIT {
     @Test
     void aUserMayNotUseAGroup() throws Exception {
         topic("closed");
-        allowOnly(ResourceType.GROUP, "closed", AclOperation.DESCRIBE_CONFIGS);
+        allowOnly(ResourceType.GROUP, "closed", AclOperation.DESCRIBE);
 
         assertPollFails(consumer("closed"), "closed");
 
         assertNamed("group", "closed", "GROUP_AUTHORIZATION_FAILED", "group \"closed\"");
+    }
+
+    @Test
+    void aUserMayNotSeeAGroup() throws Exception {
+        topic("hidden");
+        allowOnly(ResourceType.GROUP, "hidden", AclOperation.DESCRIBE_CONFIGS);
+
+        assertPollFails(consumer("hidden"), "hidden");
+
+        CommandRun run = why(plain, "group", "hidden");
+        assertThat(run.exitCode()).isOne();
+        assertThat(run.err()).contains("the right to DESCRIBE group hidden");
     }
 
     @Test

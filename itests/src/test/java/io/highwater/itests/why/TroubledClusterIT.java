@@ -60,7 +60,7 @@ class TroubledClusterIT {
                             + "\n\\? This answer may be incomplete. Broker 2 does not answer at [^ ]* the connection is refused.*";
             String stranded = "orders-1 .*led by broker 2, from which no answer comes.*";
             String waiting =
-                    "In orders-0.* writes with acks=all wait for the replicas on broker 2, which are in the ISR";
+                    "In orders-0.* writes with acks=all wait for the replicas on broker 2, which stay in the ISR";
             awaitCluster(stage, lost + stranded + waiting);
             assertThat(stage.whyCluster())
                     .startsWith("! Clients cannot write with acks=all to any of the 5 partitions, read from ");
