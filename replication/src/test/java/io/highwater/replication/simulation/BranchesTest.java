@@ -43,6 +43,7 @@ class BranchesTest {
             entry("!membership.isSilent(replicaId) is false", LINKS),
             entry("!follower.disconnectGrace().isDisconnected() is false", LINKS),
             entry("WriteWaits.refuses(membership, acks, maximalInSyncReplicas.size(), isUnderMin()) is true", LINKS),
+            entry("caughtUpAtMs != expiredAtMs is false", "only step mode skips the lag limit; see LagTest"),
             entry("!hadRecords is false", EMPTIED),
             entry("inSyncReplicas, pending) is true", EMPTIED),
             entry("brokerEpoch == membership.brokerEpoch(replicaId) is true", EMPTIED),
