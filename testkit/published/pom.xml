@@ -231,6 +231,8 @@
                     <exclude>common/**</exclude>
                     <exclude>message/*.json</exclude>
                     <exclude>kafka/kafka-version.properties</exclude>
+                    <!-- An application's own vertx-json-schema would read these. The brokers do not. -->
+                    <exclude>json-schema.org/**</exclude>
                     <!-- These would use whatever version of the AWS SDK the application has. -->
                     <exclude>io/highwater/tiering/store/S3*.class</exclude>
                     <!-- IndexUnmapper takes its place. -->
@@ -261,7 +263,7 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- After the shading. A class under a library's own name could replace that of the application under test. -->
+        <!-- After the shading. A file under a library's own name could replace that of the application under test. -->
         <artifactId>maven-antrun-plugin</artifactId>
         <version>3.2.0</version>
         <executions>
@@ -274,10 +276,10 @@
                 <pathconvert property="foreign" setonempty="false" pathsep=", ">
                   <first count="5">
                     <zipfileset src="${project.build.directory}/${project.build.finalName}.jar"
-                                includes="**/*.class" excludes="io/highwater/**" />
+                                excludes="io/highwater/** live/** META-INF/* META-INF/highwater/** META-INF/services/*" />
                   </first>
                 </pathconvert>
-                <fail if="foreign" message="Relocate or exclude the library of these classes: ${foreign}" />
+                <fail if="foreign" message="Relocate or exclude the library of these files: ${foreign}" />
               </target>
             </configuration>
           </execution>
