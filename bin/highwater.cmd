@@ -24,10 +24,13 @@ if not "%ERRORLEVEL%"=="0" exit /b 1
 for %%a in (JMX_PORT KAFKA_JMX_PORT KAFKA_JMX_OPTS KAFKA_JVM_PERFORMANCE_OPTS KAFKA_GC_LOG_OPTS KAFKA_LOG4J_OPTS KAFKA_LOG4J_ROOT_LOGLEVEL KAFKA_LOG4J_LOGGERS) do if defined %%a echo highwater: %%a is ignored on Windows: use JAVA_OPTS 1>&2
 set "hw_heap=1g"
 if defined HIGHWATER_HEAP set "hw_heap=%HIGHWATER_HEAP%"
+rem Without heap, the JVM would exit with 3, which has another meaning for these commands.
+set "hw_full="
+for %%a in (apply backup consume copy cutover export produce redrive restore) do if "%hw_first%"=="x%%a" set "hw_full=-XX:-ExitOnOutOfMemoryError"
 set "hw_jars=%hw_dist%\lib\*"
 if defined hw_tools set "hw_jars=%hw_jars%;%hw_home%\console\target\tools\lib\*"
 if defined CLASSPATH set "hw_jars=%hw_jars%;%CLASSPATH%"
-"%hw_java%" "@%hw_home%\bin\jvm.options" -Xmx%hw_heap% "-Dhighwater.plugins=%hw_home%\libs" "-Dhighwater.command=%~0" "-Dhighwater.tools=%hw_home%\bin\commands.txt" -cp "%hw_jars%;%hw_home%\libs\*" %KAFKA_HEAP_OPTS% %KAFKA_OPTS% %JAVA_OPTS% io.highwater.broker.boot.HighwaterMain %*
+"%hw_java%" "@%hw_home%\bin\jvm.options" -Xmx%hw_heap% %hw_full% "-Dhighwater.plugins=%hw_home%\libs" "-Dhighwater.command=%~0" "-Dhighwater.tools=%hw_home%\bin\commands.txt" -cp "%hw_jars%;%hw_home%\libs\*" %KAFKA_HEAP_OPTS% %KAFKA_OPTS% %JAVA_OPTS% io.highwater.broker.boot.HighwaterMain %*
 exit /b %ERRORLEVEL%
 
 :no_java

@@ -61,7 +61,7 @@ public final class Commands {
         System.exit(run(words, shell, DefaultCluster.ofThisFolder(shell)));
     }
 
-    @SuppressWarnings("SystemConsoleNull") // that launcher sets jdk.console, with which it holds for each Java
+    @SuppressWarnings("SystemConsoleNull") // since Java 25, there is again no console without a terminal
     private static boolean hasConsole() {
         return File.separatorChar != '/' && System.console() != null;
     }
