@@ -45,7 +45,9 @@ x-broker: &broker
       metadata.log.segment.bytes=8388608
       metadata.max.retention.bytes=16777216
       END
-      exec java -Xmx512m -XX:+UseSerialGC -XX:+ExitOnOutOfMemoryError -cp '/opt/highwater/lib/*:/opt/highwater/console/target/dist/lib/*' \
+      exec java -Xmx512m -XX:+UseSerialGC -XX:+ExitOnOutOfMemoryError \
+        --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow \
+        -cp '/opt/highwater/lib/*:/opt/highwater/console/target/dist/lib/*' \
         io.highwater.broker.boot.HighwaterMain start --format -c server.properties
 
 services:
