@@ -303,6 +303,27 @@ class CutoverIT extends TwoClusters {
     }
 
     @Test
+    void topicsWhoseJointLockIsRefusedAreLockedOneByOneOrNameTheCause() throws Exception {
+        List<String> both = List.of(topic, "other");
+        for (String name : both) {
+            from.cluster.createTopic(name, 1);
+            from.write(List.of(record(name, 0, null, "k", "a")));
+        }
+        follow("--all");
+        eventually().until(() -> to.read(topic).size() + to.read("other").size() == 2);
+
+        to.cluster.requests("INCREMENTAL_ALTER_CONFIGS").first(2).fail("POLICY_VIOLATION");
+        assertThat(run(1, "cutover --all")).contains("change the settings of " + topic, "No topic was opened");
+        to.cluster.awaitSameMetadata();
+        for (String name : both) {
+            assertThat(to.ownSettings(name)).containsEntry("highwater.move", "follow");
+        }
+
+        to.cluster.requests("INCREMENTAL_ALTER_CONFIGS").first(1).fail("POLICY_VIOLATION");
+        assertThat(run(0, "cutover --all")).contains("Opened " + topic + " and other");
+    }
+
+    @Test
     void aDryRunBesideAFollowerFindsNoDifferenceInASourceThatIsInUse() throws Exception {
         from.cluster.createTopic(topic, 1);
         follow(topic);
