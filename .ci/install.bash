@@ -100,6 +100,15 @@ install_python() {
     fi
 }
 
+# Confluent's serializers, with what they need for Avro, Protobuf and JSON Schema.
+install_serializers() {
+    if [ -z "${PYTHON:-}" ]; then
+        cached serializers create_environment python=3.12 python-confluent-kafka=2.14 attrs authlib cachetools httpx \
+            avro fastavro requests googleapis-common-protos protobuf jsonschema orjson pyrsistent
+        export PYTHON=$prefix/bin/python
+    fi
+}
+
 # Debian's is older than 2.6.1, and sends a wrong nonce with SCRAM.
 install_librdkafka() {
     if [ -z "${NEW_LIBRDKAFKA:-}" ]; then
@@ -179,7 +188,7 @@ install_for() { # STAGE
             install_node; install_registry_and_helm; unpack_docker; install_kubernetes
             ;;
         upgrade | takeover | measure) need kcat openssl ;;
-        foreign) need kcat jq curl; install_node ;;
+        foreign) need kcat jq curl; install_node; install_serializers ;;
         windows) need wine kcat; install_windows_jdk ;;
         all-samples) install_for release; install_gradle ;;
         all-packages)
