@@ -61,14 +61,14 @@ jars() { # GROUP:ARTIFACT:VERSION...
     echo "$directory/lib"
 }
 
-# Installs a package of Debian if its command is missing.
+# Installs a package of Debian if its command is missing. It fails rather than replace one, such as the system's logger.
 need() { # COMMAND PACKAGE...
     local command=$1
     shift
     if PATH=$PATH:/usr/sbin command -v "$command" > /dev/null; then return; fi
     if [ "$(id -u)" != 0 ] || ! command -v apt-get > /dev/null; then fail "$command is missing: apt install $*"; fi
     apt-get update >&2
-    DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends "$@" >&2
+    DEBIAN_FRONTEND=noninteractive apt-get install -y --no-remove --no-install-recommends "$@" >&2
 }
 
 # Compiles a Java program, and prints the class path to run it.
